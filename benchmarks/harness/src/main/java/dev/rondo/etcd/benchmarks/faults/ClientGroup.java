@@ -67,7 +67,7 @@ public final class ClientGroup {
   List<Long> connect() throws Exception {
     List<Long> members = new ArrayList<>();
     for (FaultTarget client : clients) {
-      members.add(client.read(sharedKey(valueBytes), /* isSerializable= */ false));
+      members.add(client.read(sharedKey(valueBytes), /* isSerializable= */ false).get());
     }
     return members;
   }
@@ -116,9 +116,8 @@ public final class ClientGroup {
 
   /** Opens a client that reads once, and does not wait for it. The read counts from now. */
   void addNewcomer() {
-    callers.start(
+    callers.once(
         CalledOperation.READ,
-        System.nanoTime(),
         () -> {
           FaultTarget client = factory.open(access);
           clients.add(client);

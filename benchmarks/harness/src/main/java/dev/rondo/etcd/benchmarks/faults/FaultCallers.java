@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +22,7 @@ final class FaultCallers {
   private volatile boolean isStopping;
 
   /** Repeats {@code call}, which returns the id of the member that responded. */
-  void repeat(CalledOperation operation, CallPace pace, Callable<Long> call) {
+  void repeat(CalledOperation operation, CallPace pace, Callable<CompletableFuture<Long>> call) {
     long interval = pace.interval().toNanos();
     if (pace.threads() == 0) {
       inBackground(() -> startAtFixedRate(operation, interval, call));
@@ -31,25 +32,28 @@ final class FaultCallers {
     }
   }
 
-  private void startAtFixedRate(CalledOperation operation, long interval, Callable<Long> call) {
+  private void startAtFixedRate(
+      CalledOperation operation, long interval, Callable<CompletableFuture<Long>> call) {
     for (long due = System.nanoTime(); !isStopping; due += interval) {
-      start(operation, due, call);
+      var unused = start(operation, due, call);
       while (!isStopping && System.nanoTime() < due + interval) {
         LockSupport.parkNanos(due + interval - System.nanoTime());
       }
     }
   }
 
-  private void callWithPauses(CalledOperation operation, long pause, Callable<Long> call) {
+  private void callWithPauses(
+      CalledOperation operation, long pause, Callable<CompletableFuture<Long>> call) {
     while (!isStopping) {
-      record(operation, System.nanoTime(), call);
+      var unused = start(operation, System.nanoTime(), call).join();
       LockSupport.parkNanos(pause);
     }
   }
 
-  /** Starts one call, whose time counts from {@code due}. */
-  void start(CalledOperation operation, long due, Callable<Long> call) {
-    inBackground(() -> record(operation, due, call));
+  /** Makes one call, which may block before it begins. Its time counts from now. */
+  void once(CalledOperation operation, Callable<CompletableFuture<Long>> call) {
+    long due = System.nanoTime();
+    inBackground(() -> start(operation, due, call).join());
   }
 
   private void inBackground(Runnable task) {
@@ -64,14 +68,28 @@ final class FaultCallers {
         });
   }
 
-  private void record(CalledOperation operation, long due, Callable<Long> call) {
-    long member = 0;
+  /** Starts a call whose time counts from {@code due}. The future does not fail. */
+  private CompletableFuture<TimedCall> start(
+      CalledOperation operation, long due, Callable<CompletableFuture<Long>> call) {
+    CompletableFuture<Long> response;
     try {
-      member = call.call();
+      response = call.call();
     } catch (Exception e) {
-      lastFailures.put(operation, operation + ": " + e.toString().replaceAll("\\R", " "));
+      response = CompletableFuture.failedFuture(e);
     }
-    ended.add(new TimedCall(operation, due, System.nanoTime(), member));
+    running.register();
+    return response.handle(
+        (member, failure) -> {
+          var timed =
+              new TimedCall(operation, due, System.nanoTime(), failure == null ? member : 0);
+          if (failure != null) {
+            lastFailures.put(
+                operation, operation + ": " + failure.toString().replaceAll("\\R", " "));
+          }
+          ended.add(timed);
+          running.arriveAndDeregister();
+          return timed;
+        });
   }
 
   /** Returns the last failure of each operation. */

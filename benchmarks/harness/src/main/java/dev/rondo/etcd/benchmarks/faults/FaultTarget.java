@@ -1,18 +1,22 @@
 package dev.rondo.etcd.benchmarks.faults;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The blocking calls of one client. Each ends after {@link #LIMIT}. Thread-safe. */
+/**
+ * The calls of one client. Each ends after {@link #LIMIT}. Reads and writes do not block, because a
+ * thread for each call that waits would load the machine. Thread-safe.
+ */
 public interface FaultTarget {
   /** The timeout of a call, including all retries by the client. */
   Duration LIMIT = Duration.ofSeconds(10);
 
   /** Reads {@code key}, and returns the id of the member that responded. */
-  long read(String key, boolean isSerializable) throws Exception;
+  CompletableFuture<Long> read(String key, boolean isSerializable);
 
   /** Writes {@code value}, and returns the id of the member that responded. */
-  long write(String key, String value) throws Exception;
+  CompletableFuture<Long> write(String key, String value);
 
   /** Starts a watch that passes each new value of {@code key} to {@code values}. */
   default void watch(String key, Consumer<String> values) throws Exception {

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.benchmarks.rondo;
 
-import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
@@ -17,6 +16,7 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -51,15 +51,16 @@ public final class RondoUnderFaults implements FaultTarget {
   }
 
   @Override
-  public long read(String key, boolean isSerializable) {
+  public CompletableFuture<Long> read(String key, boolean isSerializable) {
     KeyRange range = KeyRange.key(key);
-    var found = isSerializable ? kv.get(range, get -> get.serializable()) : kv.get(range);
-    return found.header().memberId().value();
+    var found =
+        isSerializable ? kv.async().get(range, get -> get.serializable()) : kv.async().get(range);
+    return found.thenApply(result -> result.header().memberId().value());
   }
 
   @Override
-  public long write(String key, String value) {
-    return kv.put(Bytes.utf8(key), Bytes.utf8(value)).header().memberId().value();
+  public CompletableFuture<Long> write(String key, String value) {
+    return kv.async().put(key, value).thenApply(result -> result.header().memberId().value());
   }
 
   @Override

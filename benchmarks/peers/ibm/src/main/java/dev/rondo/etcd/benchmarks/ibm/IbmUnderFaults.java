@@ -1,6 +1,8 @@
 package dev.rondo.etcd.benchmarks.ibm;
 
 import com.google.common.io.Files;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import com.ibm.etcd.client.EtcdClient;
 import com.ibm.etcd.client.kv.KvClient;
@@ -10,6 +12,8 @@ import dev.rondo.etcd.benchmarks.faults.GroupWorker;
 import io.grpc.Deadline;
 import java.io.IOException;
 import java.net.URI;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -41,23 +45,34 @@ public final class IbmUnderFaults implements FaultTarget {
   }
 
   @Override
-  public long read(String key, boolean isSerializable) {
-    return kv.get(bytes(key))
-        .serializable(isSerializable)
-        .deadline(limit())
-        .sync()
-        .getHeader()
-        .getMemberId();
+  public CompletableFuture<Long> read(String key, boolean isSerializable) {
+    return future(kv.get(bytes(key)).serializable(isSerializable).deadline(limit()).async())
+        .thenApply(response -> response.getHeader().getMemberId());
   }
 
   @Override
-  public long write(String key, String value) {
-    return kv.put(bytes(key), bytes(value)).deadline(limit()).sync().getHeader().getMemberId();
+  public CompletableFuture<Long> write(String key, String value) {
+    return future(kv.put(bytes(key), bytes(value)).deadline(limit()).async())
+        .thenApply(response -> response.getHeader().getMemberId());
   }
 
   @Override
   public void close() {
     client.close();
+  }
+
+  private static <T> CompletableFuture<T> future(ListenableFuture<T> call) {
+    CompletableFuture<T> future = new CompletableFuture<>();
+    call.addListener(
+        () -> {
+          try {
+            future.complete(Futures.getDone(call));
+          } catch (ExecutionException | RuntimeException e) {
+            future.completeExceptionally(e);
+          }
+        },
+        Runnable::run);
+    return future;
   }
 
   private static ByteString bytes(String text) {

@@ -7,6 +7,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
+import io.etcd.jetcd.Response;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
@@ -19,15 +20,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
  * jetcd with its default settings, except that its keepalive pings detect a dead connection as
- * early as gRPC allows. Its calls have no deadline, so a caller waits for the future until {@link
- * #LIMIT}, then cancels it.
+ * early as gRPC allows. Its calls have no deadline, so their futures fail after {@link #LIMIT}.
  *
  * <p>It looks a name up in the JVM's hosts file, and gets it as a {@code dns:///} target: of an
  * endpoint, it would use only the first address.
@@ -62,14 +61,19 @@ public final class JetcdUnderFaults implements FaultTarget {
   }
 
   @Override
-  public long read(String key, boolean isSerializable) throws Exception {
+  public CompletableFuture<Long> read(String key, boolean isSerializable) {
     GetOption options = isSerializable ? SERIALIZABLE : GetOption.DEFAULT;
-    return within(kv.get(bytes(key), options)).getHeader().getMemberId();
+    return member(kv.get(bytes(key), options));
   }
 
   @Override
-  public long write(String key, String value) throws Exception {
-    return within(kv.put(bytes(key), bytes(value))).getHeader().getMemberId();
+  public CompletableFuture<Long> write(String key, String value) {
+    return member(kv.put(bytes(key), bytes(value)));
+  }
+
+  private static CompletableFuture<Long> member(CompletableFuture<? extends Response> call) {
+    return call.orTimeout(LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+        .thenApply(response -> response.getHeader().getMemberId());
   }
 
   @Override
@@ -127,12 +131,7 @@ public final class JetcdUnderFaults implements FaultTarget {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
-  static <T> T within(CompletableFuture<T> answer) throws Exception {
-    try {
-      return answer.get(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      answer.cancel(true);
-      throw e;
-    }
+  private static <T> T within(CompletableFuture<T> answer) throws Exception {
+    return answer.get(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
   }
 }
