@@ -88,6 +88,9 @@ func (all *group) answer(command string, arguments []string) []string {
 	case "call":
 		all.callers.repeat(arguments[0], number(arguments[1]), time.Duration(number(arguments[2])), all.call)
 		return nil
+	case "halt":
+		all.callers.stopping.Store(true)
+		return nil
 	case "stop":
 		return all.callers.stop()
 	case "failures":

@@ -140,14 +140,14 @@ public final class FaultBenchmark {
     return reports;
   }
 
-  /** Repeats a round whose setup has failed, so that a long run does not end with it. */
+  /** Repeats a round that could not be measured, so that a long run does not end with it. */
   private FaultRound.RoundReport tryRound(
       Supplier<FaultRound> rounds, List<Party> turn, Duration before, Duration length)
       throws IOException, InterruptedException {
     for (int i = 1; ; i++) {
       try {
         return rounds.get().run(turn, before, length);
-      } catch (IllegalStateException e) {
+      } catch (RuntimeException e) {
         if (i == TRIES) {
           throw e;
         }

@@ -14,7 +14,7 @@ enum FaultPreset {
       """
       --tables=faults,cost --fronts=endpoints,dns,haproxy,gateway,nginx --security=plaintext,tls-login --rounds=1
       --faults=killed,frozen,isolated,rolling-restart,second-fault --per-role=3 --newcomers=3
-      --writes-per-second=10 --reads-per-second=10"""),
+      --writes-per-second=4 --reads-per-second=4"""),
   VALUE_SIZES(
       """
       --value-bytes=100,2000,20000,500000 --clients=rondo --fronts=endpoints --rounds=7

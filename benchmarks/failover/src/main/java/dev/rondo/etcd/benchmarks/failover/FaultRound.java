@@ -86,6 +86,7 @@ final class FaultRound {
         return measure(begin(all), before, length);
       } finally {
         writers.values().forEach(SteadyWriter::close);
+        haltCalls();
         for (PartyClients clients : parties) {
           clients.close();
         }
@@ -165,7 +166,14 @@ final class FaultRound {
             lastMember,
             servingAgain,
             System.nanoTime());
+    haltCalls();
     return evaluate(timeline, firstWrites, load.withFault());
+  }
+
+  private void haltCalls() throws IOException {
+    for (PartyClients clients : parties) {
+      clients.halt();
+    }
   }
 
   private RoundReport evaluate(

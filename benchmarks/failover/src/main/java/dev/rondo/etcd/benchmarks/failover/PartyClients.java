@@ -122,6 +122,13 @@ final class PartyClients {
         appliedTwice);
   }
 
+  /** Starts no more calls, so that nobody waits for the last ones under load. */
+  void halt() throws IOException {
+    for (RemoteGroup caller : callers) {
+      caller.halt();
+    }
+  }
+
   /** Stops the callers, and returns all their calls. */
   List<TimedCall> stop() throws IOException {
     List<TimedCall> calls = new ArrayList<>();

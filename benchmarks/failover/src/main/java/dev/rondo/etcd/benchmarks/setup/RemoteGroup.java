@@ -45,6 +45,11 @@ public record RemoteGroup(ClientProcess process, String name) {
     return heard().stream().map(event -> event.split(" ", 2)[0]).distinct().count();
   }
 
+  /** Starts no more calls, and does not wait for those in flight. */
+  public void halt() throws IOException {
+    request("halt");
+  }
+
   /** Stops the calls, waits for those in flight, and returns all. */
   public List<TimedCall> stop() throws IOException {
     return request("stop").stream().map(TimedCall::parse).toList();

@@ -97,9 +97,14 @@ final class FaultCallers {
     return List.copyOf(lastFailures.values());
   }
 
+  /** Starts no more calls. */
+  void halt() {
+    isStopping = true;
+  }
+
   /** Starts no more calls, waits for those in flight, and returns all calls. */
   List<TimedCall> stop() {
-    isStopping = true;
+    halt();
     running.arriveAndAwaitAdvance();
     threads.shutdown();
     return List.copyOf(ended);

@@ -24,7 +24,9 @@ import java.util.stream.Stream;
  *   <li>{@code call NAME OPERATION THREADS INTERVAL}: starts calls at a {@link CallPace};
  *   <li>{@code newcomer NAME}: opens a client that reads once, in the background;
  *   <li>{@code heard NAME}: returns the client, the time and the value of each event;
- *   <li>{@code stop NAME}: stops the calls, and returns each as a {@link TimedCall};
+ *   <li>{@code halt NAME}: starts no more calls;
+ *   <li>{@code stop NAME}: also waits for the calls in flight, and returns each as a {@link
+ *       TimedCall};
  *   <li>{@code failures NAME}: returns the last failure of each operation;
  *   <li>{@code close NAME}: closes the clients.
  * </ul>
@@ -81,6 +83,7 @@ public final class GroupWorker {
                   CalledOperation.valueOf(words[2]),
                   new CallPace(
                       Integer.parseInt(words[3]), Duration.ofNanos(Long.parseLong(words[4]))));
+      case "halt" -> group(words).callers().halt();
       case "newcomer" -> group(words).addNewcomer();
       case "close" -> Objects.requireNonNull(groups.remove(words[1]), words[1]).close();
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
