@@ -1,32 +1,35 @@
 package dev.rondo.etcd.benchmarks.jetcd;
 
+import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
-import dev.rondo.etcd.benchmarks.faults.FaultWorker;
+import dev.rondo.etcd.benchmarks.faults.GroupWorker;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
+import io.etcd.jetcd.Response;
 import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.netty.GrpcSslContexts;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
  * jetcd with its default settings, except that its keepalive pings detect a dead connection as
- * early as gRPC allows. Its calls have no deadline, so a caller waits for the future until {@link
- * #LIMIT}, then cancels it.
+ * early as gRPC allows. Its calls have no deadline, so their futures fail after {@link #LIMIT}.
+ *
+ * <p>It looks a name up in the JVM's hosts file, and gets it as a {@code dns:///} target: of an
+ * endpoint, it would use only the first address.
  */
 public final class JetcdUnderFaults implements FaultTarget {
   private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
@@ -34,42 +37,43 @@ public final class JetcdUnderFaults implements FaultTarget {
   private final Client client;
   private final KV kv;
 
-  private JetcdUnderFaults(List<String> endpoints, Optional<Path> ca) throws SSLException {
-    this(Client.builder().endpoints(endpoints.toArray(String[]::new)), ca);
-  }
-
-  JetcdUnderFaults(ClientBuilder builder, Optional<Path> ca) throws SSLException {
+  private JetcdUnderFaults(ClientAccess access) throws SSLException {
+    ClientBuilder builder = Client.builder();
+    if (access.dnsServer().isPresent()) {
+      builder.target("dns:///" + URI.create(access.endpoints().get(0)).getAuthority());
+    } else {
+      builder.endpoints(access.endpoints().toArray(String[]::new));
+    }
+    access.user().ifPresent(user -> builder.user(bytes(user)).password(bytes(user)));
     builder
         .keepaliveTime(Duration.ofSeconds(10)) // instead of 30 s
         .keepaliveTimeout(Duration.ofSeconds(3)); // instead of 10 s
-    if (ca.isPresent()) {
-      builder.sslContext(GrpcSslContexts.forClient().trustManager(ca.get().toFile()).build());
+    if (access.ca().isPresent()) {
+      builder.sslContext(
+          GrpcSslContexts.forClient().trustManager(access.ca().get().toFile()).build());
     }
     client = builder.build();
     kv = client.getKVClient();
   }
 
-  Client client() {
-    return client;
-  }
-
   public static void main(String[] arguments) {
-    FaultWorker.serve(arguments, JetcdUnderFaults::new);
+    GroupWorker.serve(JetcdUnderFaults::new);
   }
 
   @Override
-  public long read(String key) throws Exception {
-    return within(kv.get(bytes(key))).getHeader().getMemberId();
+  public CompletableFuture<Long> read(String key, boolean isSerializable) {
+    GetOption options = isSerializable ? SERIALIZABLE : GetOption.DEFAULT;
+    return member(kv.get(bytes(key), options));
   }
 
   @Override
-  public long readSerializable(String key) throws Exception {
-    return within(kv.get(bytes(key), SERIALIZABLE)).getHeader().getMemberId();
+  public CompletableFuture<Long> write(String key, String value) {
+    return member(kv.put(bytes(key), bytes(value)));
   }
 
-  @Override
-  public long write(String key, String value) throws Exception {
-    return within(kv.put(bytes(key), bytes(value))).getHeader().getMemberId();
+  private static CompletableFuture<Long> member(CompletableFuture<? extends Response> call) {
+    return call.orTimeout(LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+        .thenApply(response -> response.getHeader().getMemberId());
   }
 
   @Override
@@ -102,16 +106,32 @@ public final class JetcdUnderFaults implements FaultTarget {
     var unused = client.getWatchClient().watch(bytes(key), options, deliver, restart);
   }
 
+  @Override
+  public void keep(String key, Duration ttl) throws Exception {
+    within(kv.put(bytes(key), bytes(""), PutOption.builder().withLeaseId(keptLease(ttl)).build()));
+  }
+
+  @Override
+  public void hold(String lock, Duration ttl) throws Exception {
+    within(client.getLockClient().lock(bytes(lock), keptLease(ttl)));
+  }
+
+  private long keptLease(Duration ttl) throws Exception {
+    long lease = within(client.getLeaseClient().grant(ttl.toSeconds())).getID();
+    client.getLeaseClient().keepAlive(lease, Observers.observer(renewal -> {}));
+    return lease;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
   static ByteSequence bytes(String text) {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
-  static <T> T within(CompletableFuture<T> answer) throws Exception {
-    try {
-      return answer.get(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      answer.cancel(true);
-      throw e;
-    }
+  private static <T> T within(CompletableFuture<T> answer) throws Exception {
+    return answer.get(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
   }
 }
