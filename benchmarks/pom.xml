@@ -33,8 +33,9 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
-    <!-- All tests here belong to mvn verify. Most modules would start a JVM in mvn test only to find none. -->
+    <!-- All tests here are slow, without saying so. -->
     <quick.phase>none</quick.phase>
+    <smoke.phase>integration-test</smoke.phase>
     <slow.tags>any() | none()</slow.tags>
   </properties>
 

@@ -31,6 +31,7 @@ import dev.rondo.etcd.integration.Renewals;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.Smoke;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.io.IOException;
@@ -63,6 +64,7 @@ class AuthTest {
     return failure(call).code();
   }
 
+  @Smoke
   @ParameterizedTest
   @MethodSource(BACKENDS)
   void usersDoWhatTheyMayAndNothingElse(EtcdBackend backend) {

@@ -15,6 +15,7 @@ import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests elections while the cluster is healthy. */
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
+@Smoke
 class ElectionTest {
   @Parameter SharedCluster given;
   private Etcd etcd;

@@ -17,6 +17,7 @@ import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests locks, read-write locks and semaphores while the cluster is healthy. */
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
+@Smoke
 class LockTest {
   /** Longer than a test waits, so that its end cannot pass for what the test waits for. */
   private static final Duration LONG = ofSeconds(50);

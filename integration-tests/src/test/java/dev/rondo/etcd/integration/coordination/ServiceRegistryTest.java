@@ -16,6 +16,7 @@ import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
+@Smoke
 class ServiceRegistryTest {
   private static final Duration WAIT = ofSeconds(30);
 

@@ -34,7 +34,6 @@ import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.fault.ActiveFault;
 import dev.rondo.etcd.testing.fault.MemberRole;
-import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Measured;
@@ -93,7 +92,6 @@ class IsolatedMemberTest {
   }
 
   @Test
-  @CiOnly
   @Measured
   void callsThatNeedTheQuorumGoOnElsewhereAndLocalReadsAreServed() {
     start();
@@ -122,7 +120,6 @@ class IsolatedMemberTest {
 
   @ParameterizedTest(name = "the leader reports the timeout of its probe: {0}")
   @ValueSource(booleans = {false, true})
-  @CiOnly
   @Measured
   void aLeaderGetsNoNewWritesAndThoseThatItHasEndEarly(boolean hasServerTimeouts) {
     // With this timeout, it still leads when the first probe of its quorum times out.
@@ -156,7 +153,6 @@ class IsolatedMemberTest {
   }
 
   @Test
-  @CiOnly
   void callsFollowNewEndpointsAwayFromAMemberThatSeesNoLeader() {
     assertCallsFollowNewEndpoints(call -> {}, () -> awaitNoLeaderAt(follower));
   }

@@ -22,7 +22,6 @@ import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.fault.Fault;
-import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.wire.RangeRequest;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a follower that responds or applies late. The simulation checks the times. */
 @WithFaultRig
-@CiOnly
 @Timeout(180)
 class LateMemberTest {
   @Parameter

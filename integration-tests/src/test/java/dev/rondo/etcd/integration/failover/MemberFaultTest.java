@@ -39,9 +39,9 @@ import dev.rondo.etcd.testing.front.Front;
 import dev.rondo.etcd.testing.front.Haproxy;
 import dev.rondo.etcd.testing.front.HaproxyOptions;
 import dev.rondo.etcd.testing.front.Nginx;
-import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
+import dev.rondo.etcd.testing.run.Smoke;
 import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,13 +205,13 @@ class MemberFaultTest {
     return ofSeconds(Lengths.of(brief, full));
   }
 
+  @Smoke
   @ParameterizedTest(name = "{0}")
   @MethodSource("inEachBuild")
   void callsGoOn(FaultRow row) {
     new FaultRun(rig, row).run();
   }
 
-  @CiOnly
   @ParameterizedTest(name = "{0}")
   @MethodSource("inTheGate")
   void callsGoOnInMoreCases(FaultRow row) {
@@ -225,7 +225,6 @@ class MemberFaultTest {
     callsGoOn(row);
   }
 
-  @CiOnly
   @Test
   void readsGoOnAfterAllMembersWereDown() {
     EtcdCluster cluster = rig.start();

@@ -8,6 +8,7 @@ import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Smoke
 class VirtualThreadTest {
   private static final int WATCHES = 1_000;
 

@@ -21,6 +21,7 @@ import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.Smoke;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -64,6 +65,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests what jetcd's API does over Rondo only. */
 @Timeout(120)
+@Smoke
 class JetcdClientTest {
   private static final ByteSequence KEY = bytes("key");
 

@@ -23,7 +23,6 @@ import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
@@ -99,7 +98,6 @@ class KvHistoryTest {
     history.check();
   }
 
-  @CiOnly
   @ParameterizedTest(name = "seed {0}, {1}")
   @MethodSource("exactlyOnceSeeds")
   void ofExactlyOnceCallsOfWhichNoneFails(int seed, Disturbance disturbance) {

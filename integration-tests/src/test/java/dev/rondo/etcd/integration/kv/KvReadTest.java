@@ -20,6 +20,7 @@ import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Smoke
 class KvReadTest {
   private final SingleMember etcd;
   private final KvClient kv;

@@ -26,6 +26,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Smoke
 class KvTxnTest {
   private final SingleMember etcd;
   private final KvClient kv;

@@ -17,6 +17,7 @@ import dev.rondo.etcd.kv.ConditionalPutResult;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Smoke
 class KvWriteTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -25,6 +25,7 @@ import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.run.Lengths;
+import dev.rondo.etcd.testing.run.Smoke;
 import dev.rondo.etcd.wire.KVGrpc;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Smoke
 class TransactTest {
   private static final KeyRange ITEMS = KeyRange.prefix("items/");
 

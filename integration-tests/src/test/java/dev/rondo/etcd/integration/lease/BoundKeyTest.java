@@ -14,6 +14,7 @@ import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.testing.run.Lengths;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
+@Smoke
 class BoundKeyTest {
   private static final Duration TTL = ofSeconds(60);
 

@@ -27,6 +27,7 @@ import dev.rondo.etcd.kv.typed.TypedPage;
 import dev.rondo.etcd.kv.typed.TypedPutResult;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Smoke
 class TypedKvTest {
   private record Stock(int count) {
     byte[] write() {

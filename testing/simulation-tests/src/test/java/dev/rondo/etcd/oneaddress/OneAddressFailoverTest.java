@@ -11,6 +11,7 @@ import dev.rondo.etcd.oneaddress.FaultyCluster.Fault;
 import dev.rondo.etcd.oneaddress.IdleApplication.Role;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
+import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares on simulated time what faults cost with one address and with three endpoints. */
+@Slow
 class OneAddressFailoverTest {
   private static final Duration MARGIN = ofMillis(300);
 

@@ -7,6 +7,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.Smoke;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ import org.springframework.test.context.TestPropertySource;
       "logging.level.root=warn"
     })
 @WithEtcd(members = 3, keys = "config/application/formula=a=b")
+@Smoke
 class WithEtcdTest {
   @Autowired private CompanionCluster cluster;
   @Autowired private Etcd etcd;
