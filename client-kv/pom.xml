@@ -16,7 +16,6 @@
   <description>Reads, writes, transactions and watches.</description>
 
   <properties>
-    <quick.forks>2</quick.forks>
     <slow.forks>2</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>

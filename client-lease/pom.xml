@@ -15,10 +15,6 @@
   <name>Rondo client lease</name>
   <description>Grants leases and keeps them.</description>
 
-  <properties>
-    <quick.forks>2</quick.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -22,7 +22,7 @@
     <!-- All tests here are slow, without saying so. They mostly wait for elections and timeouts. -->
     <quick.phase>none</quick.phase>
     <smoke.phase>integration-test</smoke.phase>
-    <slow.forks>6</slow.forks>
+    <slow.forks>2</slow.forks>
     <!-- So mvn test need not compile them. -->
     <test-compile.phase>${slow.phase}</test-compile.phase>
   </properties>
@@ -206,6 +206,7 @@
         </property>
       </activation>
       <properties>
+        <slow.forks>6</slow.forks>
         <test-compile.phase>test-compile</test-compile.phase>
       </properties>
       <!-- Only for the order of the build: tests here read the starters and the examples. -->

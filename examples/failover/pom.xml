@@ -14,10 +14,6 @@
   <name>Rondo example: failover</name>
   <description>A cluster in this JVM loses the member in use, and its client goes on.</description>
 
-  <properties>
-    <smoke.phase>integration-test</smoke.phase>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -15,10 +15,6 @@
   <name>Rondo for gRPC naming</name>
   <description>Registers gRPC servers in etcd, and resolves targets such as etcd:///orders.</description>
 
-  <properties>
-    <smoke.phase>integration-test</smoke.phase>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests channels that gRPC gives up as soon as they connect, because a setting throws. */
 @Timeout(60)
 class BrokenChannelTest {
-  /** Logs each of these failures with a stack trace, which {@link CapturedLog} cannot capture. */
+  /** Logs each of these failures with a stack trace. */
   private final Logger grpcLog = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
   private volatile boolean isBroken = true;

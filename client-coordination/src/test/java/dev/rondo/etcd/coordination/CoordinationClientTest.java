@@ -13,19 +13,16 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests what needs no server. */
 class CoordinationClientTest {
+  @AutoClose
   private final Connection connection =
       Connection.builder().endpoints("http://127.0.0.1:1").build();
-  private final CoordinationClient coordination = CoordinationClient.over(connection);
 
-  @AfterEach
-  void close() {
-    connection.close();
-  }
+  private final CoordinationClient coordination = CoordinationClient.over(connection);
 
   @Test
   void refusesInvalidArgumentsAtOnce() {

@@ -19,7 +19,7 @@ import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ConditionalPutTest {
@@ -30,13 +30,8 @@ class ConditionalPutTest {
           .addResponses(ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()))
           .build();
 
-  private final KvServer server = new KvServer();
+  @AutoClose private final KvServer server = new KvServer();
   private final KvClient kv = server.kv;
-
-  @AfterEach
-  void close() {
-    server.close();
-  }
 
   private static TxnResponse refused(RangeResponse.Builder read) {
     return TxnResponse.newBuilder()

@@ -15,7 +15,7 @@ import dev.rondo.etcd.wire.RangeResponse;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,13 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GetTest {
   private static final Revision FIVE = Revision.of(5);
 
-  private final KvServer server = new KvServer();
+  @AutoClose private final KvServer server = new KvServer();
   private final KvClient kv = server.kv;
-
-  @AfterEach
-  void close() {
-    server.close();
-  }
 
   @Test
   void asksForOneKey() {

@@ -28,7 +28,7 @@ import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,13 +42,8 @@ class NamespacedKvClientTest {
       Samples.WIRE_KEY_VALUE.toBuilder().setKey(utf8("a/k")).build();
   private static final KeyValue OUTSIDE = Samples.WIRE_KEY_VALUE;
 
-  private final KvServer server = new KvServer();
+  @AutoClose private final KvServer server = new KvServer();
   private final KvClient kv = server.kv.namespace("a/");
-
-  @AfterEach
-  void close() {
-    server.close();
-  }
 
   private static PutRequest put(String key) {
     return PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8("v")).build();

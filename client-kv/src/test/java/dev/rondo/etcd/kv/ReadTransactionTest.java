@@ -8,7 +8,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @CsvSource({"3.4.23, true", "3.5.0, false", "3.5.6, false", "3.5.7, true", "3.5.16, true"})
 class ReadTransactionTest {
   private final boolean survivesCancellation;
-  private final SimulatedCluster cluster;
+  @AutoClose private final SimulatedCluster cluster;
   private final KvClient kv;
   private final List<MessageLite> requests = new ArrayList<>();
 
@@ -28,11 +28,6 @@ class ReadTransactionTest {
     kv = KvClient.over(cluster.connect());
     kv.put("a", "1");
     cluster.members().forEach(member -> member.load().onRequest(requests::add));
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
   }
 
   private long transactions() {

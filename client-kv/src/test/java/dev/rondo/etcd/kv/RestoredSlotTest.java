@@ -15,12 +15,12 @@ import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import dev.rondo.etcd.wire.TxnRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests copies of exactly-once writes that a proxy delivers to a restored store. */
 class RestoredSlotTest {
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final RequestCounter sent =
       RequestCounter.ofMessages(
           message -> message instanceof TxnRequest || message instanceof LeaseRevokeRequest);
@@ -33,11 +33,6 @@ class RestoredSlotTest {
                   .exactlyOnce()
                   .grpc(GrpcTuning.builder().interceptor(sent).build())));
   private final Connection other = cluster.connect();
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   /** Writes the key, and returns the first request of that write. */
   private TxnRequest put(String key) {

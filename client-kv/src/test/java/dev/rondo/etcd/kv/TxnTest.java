@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -53,13 +53,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TxnTest {
   private static final Revision FIVE = Revision.of(5);
 
-  private final KvServer server = new KvServer();
+  @AutoClose private final KvServer server = new KvServer();
   private final KvClient kv = server.kv;
-
-  @AfterEach
-  void close() {
-    server.close();
-  }
 
   static Stream<Arguments> compares() {
     return Stream.of(

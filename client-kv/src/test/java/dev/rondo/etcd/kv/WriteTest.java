@@ -15,18 +15,13 @@ import dev.rondo.etcd.wire.DeleteRangeResponse;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Puts, deletes and compaction. */
 class WriteTest {
-  private final KvServer server = new KvServer();
+  @AutoClose private final KvServer server = new KvServer();
   private final KvClient kv = server.kv;
-
-  @AfterEach
-  void close() {
-    server.close();
-  }
 
   @Test
   void putsAKey() {

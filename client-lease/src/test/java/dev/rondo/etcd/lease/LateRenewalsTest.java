@@ -9,19 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that no lease is forgotten while responses are late, or renewals move between streams. */
 class LateRenewalsTest {
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
-
-  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @Test
   void aLeaseThatAProxyHasSkippedIsRenewedInTime() {

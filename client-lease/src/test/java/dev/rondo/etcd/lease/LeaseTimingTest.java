@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -33,15 +33,10 @@ class LeaseTimingTest {
 
   private static final Duration TTL = ofSeconds(6);
 
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final SimulatedProcess process = cluster.newProcess();
   private final LeaseClient leases =
       LeaseClient.over(cluster.connect(process, Connection.builder()));
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   @Test
   void withoutARenewalALeaseIsAtRiskAfterTwoThirdsOfItsTimeAndUnconfirmedAfterAll() {

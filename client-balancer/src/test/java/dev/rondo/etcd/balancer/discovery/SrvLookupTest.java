@@ -9,17 +9,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests which endpoints SRV records name, and for how long. */
 class SrvLookupTest {
-  private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
-
-  @AfterEach
-  void close() {
-    dns.close();
-  }
+  @AutoClose private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
 
   private SrvLookup lookup(long seed) {
     return new SrvLookup(new EndpointSource.Srv("a", "b"), Endpoint.Scheme.HTTPS, dns, seed);

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,13 +30,8 @@ class BatchInOutageTest {
   private static final int CALLS = 20;
   private static final int ODD = 10;
 
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final KvClient plain = KvClient.over(cluster.connect());
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   /** Kills all members, and returns a client that has noticed it. */
   private AsyncKvClient inOutage(boolean isExactlyOnce) {

@@ -9,12 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class NetworkTest {
-  private final Network<Callee> network = new Network<>();
+  @AutoClose private final Network<Callee> network = new Network<>();
   private final Callee callee = new Callee();
 
   /** Answers when it is told to. */
@@ -35,11 +35,6 @@ final class NetworkTest {
     network.attach(1, new Callee());
     network.attach(2, callee);
     network.attach(3, new Callee());
-  }
-
-  @AfterEach
-  void close() {
-    network.close();
   }
 
   @Test

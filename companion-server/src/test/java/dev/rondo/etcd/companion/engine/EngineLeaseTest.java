@@ -20,18 +20,13 @@ import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class EngineLeaseTest {
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final Engine engine = member.engine;
   private final LoneConsensus consensus = member.consensus;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private LeaseTimeToLiveResponse times(long id) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();

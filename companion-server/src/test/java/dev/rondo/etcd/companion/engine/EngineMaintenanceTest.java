@@ -20,17 +20,12 @@ import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class EngineMaintenanceTest {
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final Engine engine = member.engine;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private AlarmResponse alarm(AlarmAction action, AlarmType type) {
     var request = AlarmRequest.newBuilder().setAction(action).setAlarm(type).setMemberID(7);

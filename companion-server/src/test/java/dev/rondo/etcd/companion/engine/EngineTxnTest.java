@@ -20,17 +20,12 @@ import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class EngineTxnTest {
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final Engine engine = member.engine;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private static RequestOp op(PutRequest.Builder put) {
     return RequestOp.newBuilder().setRequestPut(put).build();

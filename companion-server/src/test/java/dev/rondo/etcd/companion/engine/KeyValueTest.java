@@ -16,17 +16,12 @@ import dev.rondo.etcd.wire.RangeRequest.SortOrder;
 import dev.rondo.etcd.wire.RangeRequest.SortTarget;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class KeyValueTest {
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final Engine engine = member.engine;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private static List<String> keys(RangeResponse response) {
     return response.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();

@@ -11,17 +11,12 @@ import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class LinearizableReadsTest {
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final LoneConsensus consensus = member.consensus;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private CompletableFuture<RangeResponse> read() {
     return member.engine.range(rangeOf("a").build());

@@ -24,20 +24,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class MembershipTest {
   private static final Duration TICK = Duration.ofMillis(300);
 
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final Engine engine = member.engine;
   private final LoneConsensus consensus = member.consensus;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private MemberAddResponse add(boolean isLearner) {
     var request =

@@ -22,18 +22,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ProposalsTest {
-  private final LoneMember member = new LoneMember();
+  @AutoClose private final LoneMember member = new LoneMember();
   private final Engine engine = member.engine;
   private final LoneConsensus consensus = member.consensus;
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   private CompletableFuture<PutResponse> put(String key) {
     return engine.put(putOf(key, "1").build(), Caller.SERVER);

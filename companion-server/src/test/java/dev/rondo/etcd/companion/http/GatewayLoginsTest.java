@@ -8,7 +8,7 @@ import dev.rondo.etcd.testing.Slow;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,14 +16,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Slow
 class GatewayLoginsTest {
+  @AutoClose
   private final CompanionCluster cluster =
       CompanionCluster.builder().user("app", "secret", "a/").console(0, "console-token").start();
-  private final GatewayClient gateway = GatewayClient.plain(cluster.endpoints().get(0));
 
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
+  private final GatewayClient gateway = GatewayClient.plain(cluster.endpoints().get(0));
 
   private String logIn() {
     var response = gateway.post("/v3/auth/authenticate", "{'name':'app','password':'secret'}");

@@ -26,7 +26,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,18 +36,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class HostileClientsTest {
   private static final int MIB = 1024 * 1024;
 
-  private TestServer ours;
+  @AutoClose private TestServer ours;
   private Channel channel;
 
   @BeforeEach
   void start() {
     ours = TestServer.start();
     channel = ours.client();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    ours.close();
   }
 
   @Test

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,18 +26,13 @@ import org.junit.jupiter.api.Test;
 class KeepAliveStreamTest {
   private final ConcurrentMap<Long, CompletableFuture<LeaseKeepAliveResponse>> renewals =
       new ConcurrentHashMap<>();
-  private TestServer ours;
+  @AutoClose private TestServer ours;
   private StreamClient<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream;
 
   @BeforeEach
   void start() {
     ours = TestServer.start();
     stream = new StreamClient<>(ours.client(), LeaseGrpc.getLeaseKeepAliveMethod(), false);
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    ours.close();
   }
 
   @Test

@@ -26,7 +26,7 @@ import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,18 +36,13 @@ class MemberInterceptorTest {
   private static final LeaseKeepAliveRequest RENEW =
       LeaseKeepAliveRequest.newBuilder().setID(7).build();
 
-  private TestServer ours;
+  @AutoClose private TestServer ours;
   private Channel channel;
 
   @BeforeEach
   void start() {
     ours = TestServer.start();
     channel = ours.client();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    ours.close();
   }
 
   @Test

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ class MemberServerHttpTest {
   /** More than the buffers of two sockets hold. */
   private static final int BUFFERED_MIB = 48;
 
-  private final TestServer ours = TestServer.start();
+  @AutoClose private final TestServer ours = TestServer.start();
   private final EndlessWatch watch = new EndlessWatch();
 
   @BeforeEach
@@ -47,11 +47,6 @@ class MemberServerHttpTest {
             ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
                 .addMethod(WatchGrpc.getWatchMethod(), watch)
                 .build());
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    ours.close();
   }
 
   @Test

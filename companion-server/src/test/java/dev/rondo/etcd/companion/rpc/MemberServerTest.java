@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,16 +47,11 @@ class MemberServerTest {
           .concat(PING)
           .toByteArray();
 
-  private TestServer ours;
+  @AutoClose private TestServer ours;
 
   @BeforeEach
   void start() {
     ours = TestServer.start();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    ours.close();
   }
 
   @Test

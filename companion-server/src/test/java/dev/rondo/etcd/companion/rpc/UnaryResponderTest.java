@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,18 +30,13 @@ class UnaryResponderTest {
   private static final PutRequest PUT =
       PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
 
-  private TestServer ours;
+  @AutoClose private TestServer ours;
   private Channel channel;
 
   @BeforeEach
   void start() {
     ours = TestServer.start();
     channel = ours.client();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    ours.close();
   }
 
   @Test

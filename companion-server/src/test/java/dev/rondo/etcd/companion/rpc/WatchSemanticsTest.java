@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowingConsumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class WatchSemanticsTest {
 
   private static Watched watched;
 
-  private WatchClient client;
+  @AutoClose private WatchClient client;
 
   WatchSemanticsTest(Supplier<Watched> backend) {
     // One is shared by all tests of a back end.
@@ -72,11 +72,6 @@ class WatchSemanticsTest {
   @BeforeEach
   void open() {
     client = WatchClient.reading(watched.channel());
-  }
-
-  @AfterEach
-  void close() {
-    client.close();
   }
 
   @Test

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests the client and the companion server on the class paths of applications that bring their own
- * libraries. {@code docs/guide/troubleshooting.md} has the same table.
+ * libraries. {@code docs/guide/troubleshooting.md} names the same ones.
  */
 @Timeout(300)
 @FullRun.Programs

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -34,7 +34,7 @@ class CounterTest {
 
   @Parameter SharedCluster given;
   private final RequestCounter calls = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
-  private Etcd etcd;
+  @AutoClose private Etcd etcd;
 
   @BeforeEach
   void connect() {
@@ -44,11 +44,6 @@ class CounterTest {
             .grpc(GrpcTuning.builder().interceptor(calls).build())
             .build();
     etcd.kv().delete("counter");
-  }
-
-  @AfterEach
-  void close() {
-    etcd.close();
   }
 
   @Test

@@ -13,7 +13,6 @@ import dev.rondo.etcd.coordination.Group;
 import dev.rondo.etcd.coordination.GroupMember;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.lease.BoundKey;
-import dev.rondo.etcd.testing.run.Smoke;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests groups and counters while the cluster is healthy. */
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
-@Smoke
 class GroupTest {
   @Parameter SharedCluster given;
   private Etcd etcd;

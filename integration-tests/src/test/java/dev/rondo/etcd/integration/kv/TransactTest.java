@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -58,7 +58,7 @@ class TransactTest {
   private final RequestCounter calls = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
   private final AtomicInteger runs = new AtomicInteger();
   private final String prefix;
-  private final Etcd etcd;
+  @AutoClose private final Etcd etcd;
   private final KvClient kv;
   private final KvClient other;
 
@@ -75,11 +75,6 @@ class TransactTest {
             .build();
     etcd.awaitReady(PATIENCE); // until then, prefetch reads keys one by one
     kv = etcd.kv().namespace(prefix);
-  }
-
-  @AfterEach
-  void close() {
-    etcd.close();
   }
 
   @Test

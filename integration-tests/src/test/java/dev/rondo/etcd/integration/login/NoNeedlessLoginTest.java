@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NoNeedlessLoginTest {
   private static final Duration FAULT = Duration.ofSeconds(5);
 
-  @RegisterExtension final CapturedLog log = new CapturedLog();
   @Parameter EtcdBackend backend;
 
   @Test

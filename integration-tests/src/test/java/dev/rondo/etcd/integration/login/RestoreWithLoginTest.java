@@ -6,7 +6,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -28,7 +27,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -49,7 +47,6 @@ class RestoreWithLoginTest {
   private static final int ENTRIES = 10_000;
   private static final Duration ONE_WAY = Duration.ofMillis(20);
 
-  @RegisterExtension final CapturedLog log = new CapturedLog();
   @Parameter EtcdBackend backend;
   @TempDir Path folder;
   private final ClientFleet fleet = new ClientFleet();

@@ -37,7 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,7 +59,7 @@ class ExpiringKeyTest {
                   || message instanceof LeaseGrantRequest
                   || message instanceof LeaseRevokeRequest
                   || message instanceof LeaseTimeToLiveRequest);
-  private final Etcd etcd;
+  @AutoClose private final Etcd etcd;
   private final KvClient kv;
 
   ExpiringKeyTest(SingleMember member) {
@@ -77,11 +77,6 @@ class ExpiringKeyTest {
                     .build())
             .build();
     this.kv = etcd.kv();
-  }
-
-  @AfterEach
-  void close() {
-    etcd.close();
   }
 
   @Test

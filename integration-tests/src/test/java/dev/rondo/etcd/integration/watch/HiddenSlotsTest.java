@@ -21,7 +21,7 @@ import io.etcd.jetcd.options.WatchOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +39,7 @@ class HiddenSlotsTest {
 
   private final RecordedEvents heard = new RecordedEvents();
   private String folder;
-  private Etcd etcd;
+  @AutoClose private Etcd etcd;
   private KvClient plain;
   private KvClient once;
 
@@ -53,11 +53,6 @@ class HiddenSlotsTest {
             .build();
     plain = etcd.kv().namespace(folder);
     once = plain.with(call -> call.exactlyOnce(true));
-  }
-
-  @AfterEach
-  void close() {
-    etcd.close();
   }
 
   /** Makes a write that changes a slot only, and returns its revision. */

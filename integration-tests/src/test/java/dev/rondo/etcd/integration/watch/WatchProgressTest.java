@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +38,7 @@ class WatchProgressTest {
 
   private final RecordedEvents heard = new RecordedEvents();
   private final EtcdCluster cluster;
-  private Etcd client;
+  @AutoClose private Etcd client;
   private String prefix;
 
   WatchProgressTest(SharedCluster shared) {
@@ -54,11 +54,6 @@ class WatchProgressTest {
   void connect() {
     client = Etcd.builder().endpoints(cluster.endpoints()).build();
     prefix = "watched-" + System.nanoTime() + "/";
-  }
-
-  @AfterEach
-  void close() {
-    client.close();
   }
 
   private Watch watch(Consumer<WatchOptions> options) {

@@ -17,7 +17,6 @@ import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.Slow;
-import dev.rondo.etcd.testing.run.Smoke;
 import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests real channels and servers that find each other on the companion. */
 @Slow
-@Smoke
 class EtcdNamingTest {
   @RegisterExtension final CapturedLog log = new CapturedLog();
 

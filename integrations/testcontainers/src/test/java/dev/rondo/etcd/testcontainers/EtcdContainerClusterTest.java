@@ -7,20 +7,16 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.testcontainers.DockerClientFactory;
 
 @Slow
 @NeedsEngine
 class EtcdContainerClusterTest {
-  @RegisterExtension final CapturedLog log = new CapturedLog();
-
   @AutoClose
   private final EtcdContainerCluster cluster = new EtcdContainerCluster(TestImage.name(), 3);
 

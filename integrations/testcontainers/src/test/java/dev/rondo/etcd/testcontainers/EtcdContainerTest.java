@@ -6,21 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.utility.DockerImageName;
 
 @Slow
 @NeedsEngine
 class EtcdContainerTest {
-  @RegisterExtension final CapturedLog log = new CapturedLog();
   @AutoClose private final EtcdContainer server = new EtcdContainer(TestImage.name());
 
   @Test

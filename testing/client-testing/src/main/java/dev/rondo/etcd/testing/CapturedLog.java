@@ -9,9 +9,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * Captures standard error during a test that reads the log, and prints it only if the test fails.
- */
+/** Captures standard error during a test that reads the log. */
 public final class CapturedLog implements BeforeEachCallback, AfterEachCallback {
   private final ByteArrayOutputStream captured = new ByteArrayOutputStream();
   private PrintStream console = System.err;
@@ -27,9 +25,7 @@ public final class CapturedLog implements BeforeEachCallback, AfterEachCallback 
   @Override
   public void afterEach(ExtensionContext context) {
     System.setErr(console);
-    if (context.getExecutionException().isPresent()) {
-      console.print(text());
-    }
+    console.print(text());
   }
 
   /** Returns the log since the test began. */

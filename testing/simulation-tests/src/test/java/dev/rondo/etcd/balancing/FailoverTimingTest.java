@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,16 +34,11 @@ class FailoverTimingTest {
   private static final KeyRange RANGE = KeyRange.prefix("quiet/");
 
   private final List<ConnectionEvent> events = new ArrayList<>();
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final SimulatedProcess process = cluster.newProcess();
   private final Connection connection =
       cluster.connect(process, Connection.builder().listener(events::add));
   private final KvClient kv = KvClient.over(connection);
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   /** Reads ten times a second, and returns how long each read took. */
   private List<Duration> readFor(Duration time) {

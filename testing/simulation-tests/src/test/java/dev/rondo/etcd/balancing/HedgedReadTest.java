@@ -14,7 +14,7 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,12 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HedgedReadTest {
   private static final Duration STUCK = ofMillis(300);
 
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
   /** Returns a client that has made enough reads to know their time, and to afford 20 copies. */
   private KvClient warm(PickPolicy policy) {

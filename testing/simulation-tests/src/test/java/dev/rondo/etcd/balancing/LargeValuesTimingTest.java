@@ -11,13 +11,11 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,8 +30,6 @@ class LargeValuesTimingTest {
   private final KvClient kv =
       KvClient.over(cluster.connect(process, Connection.builder().listener(events::add)))
           .with(call -> call.timeout(Duration.ofMinutes(1)));
-
-  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @AfterEach
   void close() {

@@ -10,14 +10,12 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,8 +34,6 @@ class OldTokenTest {
           cluster.connect(
               cluster.newProcess(), Connection.builder().user("shop", "password".toCharArray())));
   private int logins;
-
-  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @BeforeEach
   void logIn() {

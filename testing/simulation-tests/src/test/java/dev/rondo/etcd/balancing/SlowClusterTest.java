@@ -15,20 +15,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time that the client does not add to the work of a cluster that is slow. */
 class SlowClusterTest {
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final KvClient kv = KvClient.over(cluster.connect());
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
 
   @Test
   void callsThatAreSlowAtAllMembersCauseFewProbes() {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the phases of the fleet benchmark on simulated time, where members are never too busy. */
 @FullRun.Heavy
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ThousandClientsTest {
   private static final int CLIENTS = 1_000;
 
-  @RegisterExtension final CapturedLog log = new CapturedLog(); // each client warns of plain text
   @AutoClose private SimulatedFleet fleet;
   private SimulatedCluster cluster;
 

@@ -31,13 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests on simulated time what a client does behind a balancer of requests, and what it leaves. */
 class RequestBalancerTest {
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final SimulatedProcess process = cluster.newProcess(Addressing.REQUESTS);
   private final List<ConnectionEvent> events = new ArrayList<>();
   private final Connection connection =
@@ -52,11 +52,6 @@ class RequestBalancerTest {
     }
     cluster.advance(ofSeconds(1));
     events.clear();
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
   }
 
   private EndpointStatus status() {

@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -49,13 +49,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 @Slow
 class WatchOverConnectionTest {
-  private final WatchServers given = new WatchServers();
+  @AutoClose private final WatchServers given = new WatchServers();
   private final List<WatchEvent> heard = new CopyOnWriteArrayList<>();
-
-  @AfterEach
-  void close() {
-    given.close();
-  }
 
   private Watch watch(Consumer<WatchOptions> options) {
     return given.kv.watch(KeyRange.all(), options, batch -> heard.addAll(batch.events()));

@@ -7,12 +7,10 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.companion.activity.ClusterEvent;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
-import dev.rondo.etcd.testing.run.Smoke;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the demo does what the README says. */
-@Smoke
 class FailoverDemoTest {
   @Test
   void killsTheLeaderEvenIfOnlyFollowersAnswerTheClient() throws InterruptedException {

@@ -17,11 +17,9 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs {@link Shards} in the simulation, while workers and members of etcd stall and die. */
 @Slow
-@ExtendWith(SilencedOutput.class)
 class ShardsSeedsTest {
   private static final String DATA = "shards/data/";
 

@@ -25,11 +25,9 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs {@link WorkQueue} in the simulation, while workers and members of etcd stall and die. */
 @Slow
-@ExtendWith(SilencedOutput.class)
 class WorkQueueSeedsTest {
   private static final int JOBS = 60;
   private static final String THROWS = "throws";

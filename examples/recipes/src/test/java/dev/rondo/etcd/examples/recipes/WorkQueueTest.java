@@ -18,11 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests on simulated time what counts as an attempt, and what an attempt leaves behind. */
 @Slow
-@ExtendWith(SilencedOutput.class)
 class WorkQueueTest {
   private static final String JOB = WorkQueue.WAITING + "17";
 

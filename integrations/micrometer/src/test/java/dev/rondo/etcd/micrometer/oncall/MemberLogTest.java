@@ -18,6 +18,7 @@ import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time what the log and {@code Connection.members()} say about faults. */
+@Slow
 class MemberLogTest {
   @RegisterExtension final CapturedLog log = new CapturedLog();
   private final SimulatedCluster cluster = new SimulatedCluster(1);
