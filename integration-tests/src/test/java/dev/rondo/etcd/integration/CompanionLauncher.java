@@ -16,7 +16,7 @@ public final class CompanionLauncher implements Launcher {
   static final String SNAPSHOT_COUNT = "--snapshot-count=";
   static final String TOKEN_TTL = "--auth-token-ttl=";
 
-  /** The beginnings of the known flags. The companion's hashes are cheap at any cost. */
+  /** The beginnings of the known flags. The POM sets the cost of the companion's hashes. */
   private static final List<String> KNOWN =
       List.of(LAX_RECONFIGURATION, PROGRESS_INTERVAL, SNAPSHOT_COUNT, TOKEN_TTL, "--bcrypt-cost=");
 

@@ -11,7 +11,9 @@ import org.mindrot.jbcrypt.BCrypt;
 
 /** Hashes passwords with bcrypt, at etcd's default cost. That takes about 0.1 s, on purpose. */
 public final class PasswordHashes {
-  private static final int COST = 10;
+  /** Rondo's own tests lower it, where they log in hundreds of times. */
+  private static final int COST = Integer.getInteger("rondo.companion.bcryptCost", 10);
+
   private static final int PBKDF2_BITS = 256;
 
   private PasswordHashes() {}

@@ -34,7 +34,9 @@ class SeedsTest {
 
   @Test
   void theClientKeepsItsPromisesUnderTheFaultsOfEachSeed() {
-    seeds().forEach(SeededRun::runAll);
+    // The usual seeds leave the other processors to the tests that run beside them.
+    (System.getProperty("rondo.seeds") == null ? seeds() : seeds().parallel())
+        .forEach(SeededRun::runAll);
   }
 
   /** Runs the seeds without JUnit, for {@code .ci/try-mutants}. */
