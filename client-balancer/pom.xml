@@ -17,7 +17,7 @@
 
   <properties>
     <quick.forks>2</quick.forks>
-    <slow.forks>4</slow.forks>
+    <slow.forks>3</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>
 

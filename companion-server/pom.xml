@@ -16,7 +16,7 @@
   <description>An etcd-compatible cluster inside a JVM, for tests, development and demos.</description>
 
   <properties>
-    <slow.forks>4</slow.forks>
+    <slow.forks>3</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>
 

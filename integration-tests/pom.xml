@@ -215,7 +215,7 @@
         </property>
       </activation>
       <properties>
-        <slow.forks>6</slow.forks>
+        <slow.forks>5</slow.forks>
         <test-compile.phase>test-compile</test-compile.phase>
       </properties>
       <!-- Only for the order of the build: tests here read the starters and the examples. -->

@@ -631,7 +631,8 @@
       <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and all tests but those of the long runs. -->
       <id>ci</id>
       <properties>
-        <!-- Checks that look at every call, for what we do not use: Flogger, Joda, Truth, Mockito, JUnit 4, Android, Guice, GWT, RxJava, javac. -->
+        <!-- Checks that look at every call, for what we do not use: Flogger, Joda, Truth, Mockito, JUnit 4, Android, Guice, GWT, RxJava, javac,
+             AutoValue, JNDI, Guava's futures and checks, and the annotations of Error Prone itself. -->
         <errorprone.unused>
           -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
           -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerStringConcatenation:OFF
@@ -648,7 +649,15 @@
           -Xep:GuiceNestedCombine:OFF -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF
           -Xep:ASTHelpersSuggestions:OFF -Xep:MisformattedTestData:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF
           -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:WithSignatureDiscouraged:OFF
+          -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:JUnit3TestNotRun:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:BanJNDI:OFF
+          -Xep:FutureTransformAsync:OFF -Xep:LenientFormatStringValidation:OFF -Xep:ExpensiveLenientFormatString:OFF
+          -Xep:CompileTimeConstant:OFF -Xep:ForOverride:OFF -Xep:GuardedBy:OFF -Xep:Immutable:OFF -Xep:RestrictedApi:OFF
         </errorprone.unused>
+        <!-- Costly checks of Javadoc and of the design of an API, which tests do not have. -->
+        <errorprone.api>
+          -Xep:AlmostJavadoc:OFF -Xep:NotJavadoc:OFF -Xep:InvalidInlineTag:OFF -Xep:NonApiType:OFF -Xep:MixedMutabilityReturnType:OFF
+          -Xep:SameNameButDifferent:OFF
+        </errorprone.api>
         <rondo.tags>!full</rondo.tags>
         <quick.phase>none</quick.phase>
         <slow.phase>test</slow.phase>
@@ -719,7 +728,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDprocloader=SharedLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.unused} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.unused} ${errorprone.api} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

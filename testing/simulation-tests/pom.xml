@@ -69,26 +69,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>ci</id>
-      <!-- Only for the order of the build: these tests use the processor that is idle while integration-tests is compiled. -->
-      <dependencies>
-        <dependency>
-          <groupId>dev.rondo</groupId>
-          <artifactId>rondo-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
-import dev.rondo.etcd.integration.CallerMix;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.BackgroundLoad;
+import dev.rondo.etcd.integration.rig.BackgroundLoad.LoadCall;
+import dev.rondo.etcd.integration.rig.CallerMix;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.fault.Fault;

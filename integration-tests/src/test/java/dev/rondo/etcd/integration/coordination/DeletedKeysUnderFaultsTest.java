@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.lease.BoundKey.State.BOUND;
 import static dev.rondo.etcd.lease.BoundKey.State.TAKEN;
 import static java.time.Duration.ofMillis;
@@ -16,10 +16,10 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.FaultSchedule;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.testing.run.FullRun;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.stream.Collectors.toSet;
@@ -14,11 +14,11 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.FaultSchedule;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.run.FullRun;

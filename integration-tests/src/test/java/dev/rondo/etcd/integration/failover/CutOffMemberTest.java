@@ -1,7 +1,7 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
 import static dev.rondo.etcd.integration.kv.KvCall.KvCallResult.servers;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PROXIED;
 import static dev.rondo.etcd.testing.fault.Fault.CUT_OFF;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -15,11 +15,11 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Rotated;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.integration.kv.KvCall.KvCallResult;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.fault.ActiveFault;

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
-import static dev.rondo.etcd.integration.FaultRig.awaitNoLeaderAt;
 import static dev.rondo.etcd.integration.kv.KvCall.KvCallResult.servers;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.FaultRig.awaitNoLeaderAt;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
 import static dev.rondo.etcd.testing.fault.MemberRole.LEADER;
@@ -24,11 +24,11 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.WireMember;
-import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.integration.kv.KvCall.KvCallResult;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdMember;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PROXIED;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,11 +10,11 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.RecordedEvents;
-import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.integration.kv.KvCall.KvCallResult;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;

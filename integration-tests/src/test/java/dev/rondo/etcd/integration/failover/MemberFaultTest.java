@@ -1,9 +1,5 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.LEARNER;
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
-import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
-import static dev.rondo.etcd.integration.ClusterTrait.TLS;
 import static dev.rondo.etcd.integration.failover.FaultMeasure.ELECTION;
 import static dev.rondo.etcd.integration.failover.FaultMeasure.GAP_OF_ALL_READERS;
 import static dev.rondo.etcd.integration.failover.FaultMeasure.GAP_OF_A_READER;
@@ -14,6 +10,10 @@ import static dev.rondo.etcd.integration.failover.FaultMeasure.LONGEST_WRITE;
 import static dev.rondo.etcd.integration.failover.FaultMeasure.READS_BACK;
 import static dev.rondo.etcd.integration.failover.FaultMeasure.USED_AGAIN;
 import static dev.rondo.etcd.integration.failover.FaultMeasure.WRITE_BEYOND_ELECTION;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.LEARNER;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PROXIED;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.TLS;
 import static dev.rondo.etcd.testing.fault.Fault.CUT_OFF;
 import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
 import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
@@ -26,11 +26,11 @@ import static java.time.Duration.ofSeconds;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.CallerMix;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.BackgroundLoad;
+import dev.rondo.etcd.integration.rig.CallerMix;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.fault.Fault;
 import dev.rondo.etcd.testing.front.DnsName;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,13 +11,13 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.HeldLock;
-import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.BackgroundLoad;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.FaultSchedule;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.lease.KeptLease;

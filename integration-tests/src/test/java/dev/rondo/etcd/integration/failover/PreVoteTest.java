@@ -1,16 +1,16 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
-import dev.rondo.etcd.integration.CallerMix;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.BackgroundLoad;
+import dev.rondo.etcd.integration.rig.BackgroundLoad.LoadCall;
+import dev.rondo.etcd.integration.rig.CallerMix;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;

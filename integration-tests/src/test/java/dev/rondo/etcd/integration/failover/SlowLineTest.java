@@ -1,7 +1,7 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
-import static dev.rondo.etcd.integration.ClusterTrait.TLS;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PROXIED;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.TLS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,8 +9,8 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.RangeResult;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.integration.kv;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
-import static dev.rondo.etcd.integration.ClusterTrait.QUICK_ELECTIONS;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.QUICK_ELECTIONS;
 import static dev.rondo.etcd.testing.fault.Fault.KILLED;
 import static dev.rondo.etcd.testing.fault.MemberRole.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,9 +10,9 @@ import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.ClientRounds;
-import dev.rondo.etcd.integration.FaultRig;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.ClientRounds;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;

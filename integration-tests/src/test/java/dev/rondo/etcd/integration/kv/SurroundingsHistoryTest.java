@@ -6,10 +6,10 @@ import static dev.rondo.etcd.testing.fault.MemberRole.LEADER;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.ClientRounds;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.ProcessImage;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.ClientRounds;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;

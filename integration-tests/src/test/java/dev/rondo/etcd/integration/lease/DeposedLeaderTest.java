@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.coordination.HeldLock;
-import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.FullRun;

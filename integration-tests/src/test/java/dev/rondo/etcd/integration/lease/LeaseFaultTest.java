@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.lease;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
@@ -12,9 +12,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Renewals;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.lease;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.testing.fault.Fault.CUT_OFF;
 import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
 import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
@@ -13,9 +13,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Sleep;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseLoss;

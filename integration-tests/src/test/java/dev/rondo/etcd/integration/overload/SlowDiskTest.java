@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.rig.BackgroundLoad;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
 import static dev.rondo.etcd.testing.fault.Fault.KILLED;
@@ -11,9 +11,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.RecordedEvents;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.etcd.EtcdMember;

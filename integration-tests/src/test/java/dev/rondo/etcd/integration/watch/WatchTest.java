@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
-import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
+import static dev.rondo.etcd.integration.rig.ClusterTrait.PROXIED;
 import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
@@ -20,9 +20,9 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.cluster.Member;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.RecordedEvents;
-import dev.rondo.etcd.integration.WithFaultRig;
+import dev.rondo.etcd.integration.rig.FaultRig;
+import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;

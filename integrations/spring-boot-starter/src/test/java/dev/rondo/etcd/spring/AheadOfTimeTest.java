@@ -2,10 +2,10 @@ package dev.rondo.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 import org.springframework.context.aot.AbstractAotProcessor;
 
 /** Runs an application that was processed ahead of time, with other settings than the build had. */
-@Slow
+@FullRun.Programs
 class AheadOfTimeTest {
   @RegisterExtension static final SharedStore store = new SharedStore();
 

@@ -91,9 +91,13 @@ public final class QuietReporter implements TestExecutionListener {
 
   private static String command(TestIdentifier test, String name) {
     List<String> words = new ArrayList<>();
-    words.add("mvn -pl :" + System.getProperty("rondo.module") + " -am package");
+    String module = System.getProperty("rondo.module", "");
+    words.add("mvn -pl :" + module + " -am integration-test");
     words.add("-Dtest='" + name + "'");
-    // With a tag, the build has the benchmarks, and the jars that such a test may read.
+    if (module.startsWith("rondo-benchmarks")) {
+      words.add("-Pbenchmarks");
+    }
+    // With a tag, the build has all jars that such a test may read.
     test.getTags().stream()
         .map(TestTag::getName)
         .filter(List.of("ci", "full")::contains)

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.integration.rig;
 
 import dev.rondo.etcd.testing.Polling;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.integration.rig;
 
 import static dev.rondo.etcd.testing.fault.Fault.DISCONNECTED;
 import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
@@ -8,6 +8,7 @@ import static dev.rondo.etcd.testing.fault.Fault.VERY_LATE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.fault.Fault;

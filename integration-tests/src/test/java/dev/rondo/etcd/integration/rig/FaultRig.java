@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.integration.rig;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Closing;

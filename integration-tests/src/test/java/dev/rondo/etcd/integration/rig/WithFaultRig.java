@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.integration.rig;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs a class once for each back end, with a {@link FaultRig} as its parameter. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.FaultRig#all")
+@MethodSource("dev.rondo.etcd.integration.rig.FaultRig#all")
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface WithFaultRig {}

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.integration.rig;
 
 /** How a cluster of the {@link FaultRig} differs from three plain members. */
 public enum ClusterTrait {
