@@ -104,10 +104,11 @@
     <test.concurrent>false</test.concurrent>
 
     <!-- For the JVMs of tests, which end before the optimizing compiler or a concurrent collector pays off. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages} ${test.verifier}</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages} ${test.verifier} ${test.access}</test.jvm>
     <!-- Verifying the bytecode of libraries costs each JVM a second. Profiles with other libraries do it, as do the programs that tests start. -->
     <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <test.pages/>
+    <test.access/>
     <!-- How many threads of an etcd run at once; 0 is Go's default. With one, a busy member takes half the CPU time. -->
     <test.etcd.threads>1</test.etcd.threads>
 
@@ -868,6 +869,16 @@
       </activation>
       <properties>
         <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Or each JVM of the tests would print eight lines of warnings about protobuf and Netty. -->
+      <id>newer-java</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <test.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.access>
       </properties>
     </profile>
     <profile>
