@@ -113,7 +113,7 @@
     <test.etcd.threads>1</test.etcd.threads>
 
     <!-- Whether the output of tests goes to files, and shows only if one fails. That needs client-testing, which has the QuietReporter. -->
-    <rondo.quiet>true</rondo.quiet>
+    <test.quiet>true</test.quiet>
     <!-- Whether Surefire prints two lines for each class, and the stack traces of failures. -->
     <test.summaries>false</test.summaries>
 
@@ -545,7 +545,7 @@
           </properties>
           <systemPropertyVariables>
             <rondo.long>${rondo.long}</rondo.long>
-            <rondo.quiet>${rondo.quiet}</rondo.quiet>
+            <rondo.quiet>${test.quiet}</rondo.quiet>
             <rondo.module>${project.artifactId}</rondo.module>
             <!-- Netty passes each private key through a key store in memory, which the JDK encrypts with 10,000 rounds. -->
             <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
@@ -894,7 +894,7 @@
         <quick.phase>none</quick.phase>
         <slow.tags>any() | none()</slow.tags>
         <slow.phase>test</slow.phase>
-        <rondo.quiet>false</rondo.quiet>
+        <test.quiet>false</test.quiet>
         <test.summaries>true</test.summaries>
         <!-- Most modules of a build do not have it. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
