@@ -29,13 +29,13 @@ import dev.rondo.etcd.companion.program.CompanionMain;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.wire.KVGrpc;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ class ArchitectureTest {
           KVGrpc.class);
 
   private static final Path[] LOCATIONS =
-      MODULES.stream().map(ArchitectureTest::location).toArray(Path[]::new);
+      MODULES.stream().map(JavaProgram::locationOf).toArray(Path[]::new);
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(
@@ -122,16 +122,9 @@ class ArchitectureTest {
   /** Checked separately, because the companion is on the class path. */
   private static final JavaClasses COMPANION_CLASSES =
       new ClassFileImporter()
-          .withImportOption(at -> at.contains(location(CompanionCluster.class).toString()))
+          .withImportOption(
+              at -> at.contains(JavaProgram.locationOf(CompanionCluster.class).toString()))
           .importPackages(COMPANION);
-
-  private static Path location(Class<?> type) {
-    try {
-      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(type + " is nowhere", e);
-    }
-  }
 
   @Test
   void allModulesAreLookedAt() {

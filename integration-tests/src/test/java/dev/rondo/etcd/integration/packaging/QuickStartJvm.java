@@ -6,7 +6,6 @@ import dev.rondo.etcd.examples.QuickStart;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,17 +28,12 @@ public final class QuickStartJvm {
    * nothing else.
    */
   static Path modules() {
-    try {
-      Path example =
-          Path.of(QuickStart.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      if (!Files.isRegularFile(example)) {
-        throw new IllegalStateException(
-            "the example must be packaged (mvn verify), but is a folder: " + example);
-      }
-      return example.getParent();
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException("the example is nowhere", e);
+    Path example = JavaProgram.locationOf(QuickStart.class);
+    if (!Files.isRegularFile(example)) {
+      throw new IllegalStateException(
+          "the example must be packaged (mvn verify), but is a folder: " + example);
     }
+    return example.getParent();
   }
 
   /**

@@ -10,8 +10,6 @@ import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import dev.rondo.etcd.testing.run.Smoke;
 import java.io.File;
-import java.net.URISyntaxException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -24,7 +22,11 @@ class ShadedClientTest {
   @Test
   void theQuickStartNeedsNoOtherLibraryThanSlf4j() throws Exception {
     String classPath =
-        String.join(File.pathSeparator, SHADED, jarOf(Logger.class), jarOf(QuickStart.class));
+        String.join(
+            File.pathSeparator,
+            SHADED,
+            JavaProgram.locationOf(Logger.class).toString(),
+            JavaProgram.locationOf(QuickStart.class).toString());
 
     try (EtcdCluster cluster = EtcdBackend.any().cluster().start()) {
       ProgramResult result =
@@ -34,9 +36,5 @@ class ShadedClientTest {
       assertThat(result.output()).contains("order 17 is paid", "shipped: true", "workers: 1");
       assertThat(result.code()).isZero();
     }
-  }
-
-  private static String jarOf(Class<?> type) throws URISyntaxException {
-    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
   }
 }

@@ -52,6 +52,7 @@ public final class BackgroundLoad implements AutoCloseable {
   private final KvClient kv;
   private final String prefix;
   private final CallerMix mix;
+  private final Bytes value;
   private final ConcurrentLinkedQueue<LoadCall> loadCalls = new ConcurrentLinkedQueue<>();
   private final Queue<CompletableFuture<?>> unawaited = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -61,6 +62,7 @@ public final class BackgroundLoad implements AutoCloseable {
     this.kv = kv;
     this.prefix = prefix;
     this.mix = mix;
+    this.value = Bytes.utf8("x".repeat(mix.valueBytes()));
   }
 
   /**
@@ -102,7 +104,7 @@ public final class BackgroundLoad implements AutoCloseable {
       member =
           isRead
               ? kv.get(KeyRange.key(prefix + "read")).header().memberId()
-              : kv.put(key(caller), value()).header().memberId();
+              : kv.put(key(caller), value).header().memberId();
     } catch (EtcdException e) {
       failure = e;
     }
@@ -118,11 +120,7 @@ public final class BackgroundLoad implements AutoCloseable {
           return loadCalls.add(
               new LoadCall(false, writer, start, end, member, (EtcdException) failure));
         };
-    unawaited.add(kv.async().put(key(writer), value()).handle(record));
-  }
-
-  private Bytes value() {
-    return Bytes.utf8("x".repeat(mix.valueBytes()));
+    unawaited.add(kv.async().put(key(writer), value).handle(record));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.etcd.benchmarks.features;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.benchmarks.setup.SyncedDisks;
@@ -29,7 +30,7 @@ public final class ExactlyOnceBenchmark {
   private static final List<Integer> IN_FLIGHT = List.of(1, 8, 64);
   private static final String HEAD =
       """
-      Puts of %d bytes on %s, %d processors, Java %d. Traffic is calls / request bytes / response bytes per put. \
+      Puts of %d bytes on %s, %s. Traffic is calls / request bytes / response bytes per put. \
       Medians of %d rounds of %d ms, (least..greatest).
 
       | members | in flight | plain puts per second | exactly once | two puts in a txn | traffic, plain | traffic, exactly once |
@@ -60,12 +61,7 @@ public final class ExactlyOnceBenchmark {
     StringBuilder table =
         new StringBuilder(
             HEAD.formatted(
-                PutLoad.VALUE_BYTES,
-                backend,
-                Runtime.getRuntime().availableProcessors(),
-                Runtime.version().feature(),
-                rounds,
-                turn.toMillis()));
+                PutLoad.VALUE_BYTES, backend, MarkdownTable.machine(), rounds, turn.toMillis()));
     for (int members : MEMBERS) {
       try (EtcdCluster cluster = SyncedDisks.cluster(backend).members(members).start();
           PutLoad plain = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()));

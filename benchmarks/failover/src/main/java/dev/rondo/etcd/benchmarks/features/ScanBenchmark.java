@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.kv.KvClient;
@@ -171,10 +172,9 @@ public final class ScanBenchmark {
   }
 
   private static String table(Map<String, double[]> seconds) {
-    StringBuilder table = new StringBuilder("| read | time |\n|---|--:|\n");
+    var table = new MarkdownTable(List.of("read"), List.of("time"));
     seconds.forEach(
-        (read, times) ->
-            table.append("| %s | %s |%n".formatted(read, Spread.of(times).cell("%.2f", " s"))));
+        (read, times) -> table.row(List.of(read), List.of(Spread.of(times).cell("%.2f", " s"))));
     return table.toString();
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.testing.program;
 
 import dev.rondo.etcd.testing.run.TestLog;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,15 @@ public final class JavaProgram {
    */
   public static ProcessBuilder prepare(List<String> arguments) {
     return new ProcessBuilder(command(arguments)).redirectError(TestLog.ofPrograms());
+  }
+
+  /** Returns the jar or the folder that a class was loaded from. */
+  public static Path locationOf(Class<?> type) {
+    try {
+      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(type + " is nowhere", e);
+    }
   }
 
   /** Returns the {@code java} command of this JVM with these arguments. */
