@@ -115,14 +115,15 @@ class BrokenEventLoopTest {
       silent.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
       try (Connection late = connect(silent)) {
         silent.awaitReceived(MaintenanceGrpc.getStatusMethod(), 1);
+        // On a busy machine an attempt may end before it probes. The next has twice the time.
         String earlier = lastReason(late);
+        int seconds = earlier.isEmpty() ? 3 : 6;
         loops(Which.BOTH).forEach(loop -> loop.execute(this::block));
         await().until(silent.calls(MaintenanceGrpc.getStatusMethod()).get(0)::isCancelled);
         end.countDown(); // the probe has missed its deadline, while the attempt has time left
 
-        // On a busy machine an earlier connection may have timed out, which doubles the time.
         assertThat(await().until(() -> lastReason(late), now -> !now.equals(earlier)))
-            .matches("no response from the server within [36] s");
+            .isEqualTo("no response from the server within " + seconds + " s");
         assertThat(ConnectionTest.connected(late)).isZero();
       }
     }
