@@ -113,7 +113,8 @@ class BrokenEventLoopTest {
   void aMemberThatIgnoresTheFirstProbeIsNotConnectedAfterAStall() {
     try (ScriptedServer silent = ScriptedServer.start()) {
       silent.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
-      try (Connection late = connect(silent)) {
+      // Or further attempts would begin meanwhile, of which the last has more time.
+      try (Connection late = builder(silent).maxConnectionsPerEndpoint(1).build()) {
         silent.awaitReceived(MaintenanceGrpc.getStatusMethod(), 1);
         // On a busy machine an attempt may end before it probes. The next has twice the time.
         String earlier = lastReason(late);
@@ -134,14 +135,17 @@ class BrokenEventLoopTest {
   }
 
   private Connection connect(ScriptedServer to) {
+    return builder(to).build();
+  }
+
+  private ConnectionBuilder<Connection> builder(ScriptedServer to) {
     return Connection.builder()
         .endpoints(to.endpoint())
         .grpc(
             GrpcTuning.builder()
                 .channel(
                     builder -> builder.eventLoopGroup(group).channelType(NioSocketChannel.class))
-                .build())
-        .build();
+                .build());
   }
 
   private CompletableFuture<RangeResponse> callThatIsNotAnswered() {
