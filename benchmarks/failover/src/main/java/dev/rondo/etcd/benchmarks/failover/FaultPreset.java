@@ -18,7 +18,7 @@ enum FaultPreset {
   VALUE_SIZES(
       """
       --value-bytes=100,2000,20000,500000 --clients=rondo --fronts=endpoints --rounds=7
-      --callers=1 --watchers=1 --holders=0"""),
+      --callers=1 --watchers=1 --holders=0 --writes-per-second=50"""),
   FAILOVER(
       """
       --clients=rondo,exactly-once,jetcd-over-rondo,jetcd-over-rondo-exactly-once,jetcd,ibm,go --fronts=endpoints

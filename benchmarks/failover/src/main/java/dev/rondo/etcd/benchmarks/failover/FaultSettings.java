@@ -40,7 +40,7 @@ final class FaultSettings {
                                     how many call, watch, and hold a lease and a lock. --per-role=N sets all three
         --newcomers=0               how many clients of Rondo are built during a fault
         --value-bytes=2000          the sizes of the values
-        --writes-per-second=50 --reads-per-second=10
+        --writes-per-second=20 --reads-per-second=10
                                     the fixed rates of one caller; the other callers have a tenth of them
         --bytes-per-second=2000000  lowers each of these rates for large values
         --writers=N --readers=N     in place of a fixed rate, threads of each caller that make one call at a time
@@ -97,7 +97,7 @@ final class FaultSettings {
   private OptionValues faults =
       new OptionValues("--faults", "killed,frozen,isolated,rolling-restart");
   private Set<MemberRole> victims = EnumSet.allOf(MemberRole.class);
-  private CallDemand writes = new CallDemand(0, 50);
+  private CallDemand writes = new CallDemand(0, 20);
   private CallDemand reads = new CallDemand(0, 10);
   private int bytesPerSecond = 2_000_000;
   private Duration pause = Duration.ZERO;

@@ -34,7 +34,7 @@ class FaultBenchmarkTest {
     assertThat(row(tables, "Lost leases")).matches(".*frozen( \\| . of 1 / . of 1){2} \\|");
     assertThat(Pattern.compile(" of (\\d+)").matcher(row(tables, "Failed writes")).results())
         .hasSize(4)
-        .allMatch(writes -> Integer.parseInt(writes.group(1)) >= 3 * 50);
+        .allMatch(writes -> Integer.parseInt(writes.group(1)) >= 3 * 20);
   }
 
   @Test

@@ -27,7 +27,7 @@ class FaultSettingsTest {
             "rolling restart");
     assertThat(settings.sizes).containsExactly(2_000);
     assertThat(settings.pace(CalledOperation.WRITE, 2_000, /* isBusy= */ true))
-        .contains(CallPace.perSecond(50));
+        .contains(CallPace.perSecond(20));
     assertThat(settings.pace(CalledOperation.WRITE, 500_000, /* isBusy= */ true))
         .contains(CallPace.perSecond(4));
   }
