@@ -17,7 +17,6 @@ import dev.rondo.etcd.testing.run.Lengths;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -161,7 +160,7 @@ class ClassPathTest {
             HostApplication.NOTHING_ELSE, List.of("rondo-client"), Resolution.MAVEN_FIRST);
     assertThat(classPath.removeIf(file -> file.getName().contains("tcnative"))).isTrue();
     Class<?> logger = LoggerFactory.getILoggerFactory().getClass();
-    classPath.add(new File(logger.getProtectionDomain().getCodeSource().getLocation().toURI()));
+    classPath.add(JavaProgram.locationOf(logger).toFile());
 
     assertThat(assertClientWorks(classPath))
         .doesNotContain(" WARN ", "SLF4J", "io.grpc", "tcnative");
@@ -363,9 +362,8 @@ class ClassPathTest {
     return classPath.stream().map(File::getPath).collect(Collectors.joining(File.pathSeparator));
   }
 
-  static String programs() throws URISyntaxException {
-    return Path.of(ClientProgram.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-        .toString();
+  static String programs() {
+    return JavaProgram.locationOf(ClientProgram.class).toString();
   }
 
   private static String libraries(List<File> classPath) {

@@ -11,7 +11,6 @@ import dev.rondo.etcd.testing.run.FullRun;
 import io.grpc.opentelemetry.GrpcOpenTelemetry;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,9 +92,7 @@ class ReleasedProgramsTest {
     }
     classPath.add(today + "/*");
     // A released example needs this library, but none of today's does.
-    String plugin =
-        GrpcOpenTelemetry.class.getProtectionDomain().getCodeSource().getLocation().toString();
-    classPath.add(Path.of(URI.create(plugin)).toString());
+    classPath.add(JavaProgram.locationOf(GrpcOpenTelemetry.class).toString());
 
     List<String> command = new ArrayList<>();
     command.add("-cp");

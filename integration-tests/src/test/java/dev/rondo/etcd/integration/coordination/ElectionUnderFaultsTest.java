@@ -63,7 +63,6 @@ class ElectionUnderFaultsTest {
           proxies.stream().map(proxy -> "http://" + proxy.authority()).toList();
       process =
           JavaProgram.prepare(CandidateProgram.class, List.of(name, String.join(",", endpoints)))
-              .inheritIO()
               .start();
     }
 

@@ -8,6 +8,7 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.jetcd.RondoJetcd;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Exports;
 import java.lang.module.ModuleFinder;
@@ -39,7 +40,7 @@ final class AsyncMethods {
   static List<Method> all() throws Exception {
     List<Method> found = new ArrayList<>();
     for (Class<?> member : ONE_OF_EACH_MODULE) {
-      Path location = Path.of(member.getProtectionDomain().getCodeSource().getLocation().toURI());
+      Path location = JavaProgram.locationOf(member);
       for (String name : exportedClasses(ModuleFinder.of(location).findAll().iterator().next())) {
         Class<?> type = Class.forName(name, false, member.getClassLoader());
         if (isVisible(type)) {

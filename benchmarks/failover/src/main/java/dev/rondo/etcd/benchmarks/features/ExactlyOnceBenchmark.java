@@ -28,14 +28,17 @@ public final class ExactlyOnceBenchmark {
 
   private static final List<Integer> MEMBERS = List.of(1, 3);
   private static final List<Integer> IN_FLIGHT = List.of(1, 8, 64);
-  private static final String HEAD =
+  private static final String CAPTION =
       """
       Puts of %d bytes on %s, %s. Traffic is calls / request bytes / response bytes per put. \
-      Medians of %d rounds of %d ms, (least..greatest).
-
-      | members | in flight | plain puts per second | exactly once | two puts in a txn | traffic, plain | traffic, exactly once |
-      |--:|--:|--:|--:|--:|--:|--:|
-      """;
+      Medians of %d rounds of %d ms, (least..greatest)""";
+  private static final List<String> FIGURES =
+      List.of(
+          "plain puts per second",
+          "exactly once",
+          "two puts in a txn",
+          "traffic, plain",
+          "traffic, exactly once");
 
   private int rounds = 10;
   private Duration turn = Duration.ofMillis(500);
@@ -58,24 +61,24 @@ public final class ExactlyOnceBenchmark {
   /** Returns the table in Markdown. */
   String run() {
     EtcdBackend backend = EtcdBackend.any();
-    StringBuilder table =
-        new StringBuilder(
-            HEAD.formatted(
-                PutLoad.VALUE_BYTES, backend, MarkdownTable.machine(), rounds, turn.toMillis()));
+    var table = new MarkdownTable(List.of("members", "in flight"), FIGURES);
     for (int members : MEMBERS) {
       try (EtcdCluster cluster = SyncedDisks.cluster(backend).members(members).start();
           PutLoad plain = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()));
           PutLoad once = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce());
           PutLoad two = PutLoad.withSecondPut(Etcd.builder().endpoints(cluster.endpoints()))) {
         List<PutLoad> loads = List.of(plain, once, two);
-        var unused = row(members, Collections.max(IN_FLIGHT), loads); // the warm-up
-        IN_FLIGHT.forEach(inFlight -> table.append(row(members, inFlight, loads)));
+        var unused = measure(Collections.max(IN_FLIGHT), loads); // the warm-up
+        IN_FLIGHT.forEach(
+            inFlight -> table.row(List.of(members, inFlight), measure(inFlight, loads)));
       }
     }
-    return table.toString();
+    return table.under(
+        CAPTION.formatted(
+            PutLoad.VALUE_BYTES, backend, MarkdownTable.machine(), rounds, turn.toMillis()));
   }
 
-  private String row(int members, int inFlight, List<PutLoad> loads) {
+  private List<String> measure(int inFlight, List<PutLoad> loads) {
     loads.forEach(PutLoad::resetTraffic);
     double[][] rates = new double[loads.size()][rounds];
     for (int round = 0; round < rounds; round++) {
@@ -84,12 +87,8 @@ public final class ExactlyOnceBenchmark {
         rates[load][round] = loads.get(load).run(inFlight, turn);
       }
     }
-    return String.format(
-        Locale.ROOT,
-        "| %d | %d | %,.0f | %s | %s | %s | %s |%n",
-        members,
-        inFlight,
-        Spread.of(rates[0]).median(),
+    return List.of(
+        String.format(Locale.ROOT, "%,.0f", Spread.of(rates[0]).median()),
         ratio(rates[1], rates[0]),
         ratio(rates[2], rates[0]),
         loads.get(0).trafficCell(),

@@ -3,6 +3,7 @@ package dev.rondo.etcd.benchmarks.features;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -60,26 +61,20 @@ public final class LockBenchmark {
         children.add(child);
         child.answer(); // wait until it is ready
       }
-      StringBuilder table = new StringBuilder();
-      table
-          .append("Three members of ")
-          .append(backend)
-          .append(". Medians of ")
-          .append(rounds)
-          .append(" rounds of ")
-          .append(millis)
-          .append(" ms, (least..greatest).\n\n| contenders | client | time for each holder |\n")
-          .append("|--:|---|--:|\n");
+      var table =
+          new MarkdownTable(List.of("contenders", "client"), List.of("time for each holder"));
       for (int contenders : CONTENDERS) {
-        measure(children, contenders, rounds, millis).forEach(table::append);
+        measure(children, contenders, table);
       }
-      return table.toString();
+      return table.under(
+          "Three members of %s. Medians of %d rounds of %d ms, (least..greatest)"
+              .formatted(backend, rounds, millis));
     } finally {
       children.forEach(Child::close);
     }
   }
 
-  private static List<String> measure(List<Child> children, int contenders, int rounds, int millis)
+  private void measure(List<Child> children, int contenders, MarkdownTable table)
       throws IOException {
     double[][] times = new double[children.size()][rounds];
     for (int round = -1; round < rounds; round++) { // the first one warms up
@@ -91,15 +86,10 @@ public final class LockBenchmark {
         }
       }
     }
-    List<String> rows = new ArrayList<>();
     for (int i = 0; i < children.size(); i++) {
-      rows.add(
-          "| %d | %s | %s |%n"
-              .formatted(
-                  contenders,
-                  children.get(i).contestant().name(),
-                  Spread.of(times[i]).cell("%.1f", " ms")));
+      table.row(
+          List.of(contenders, children.get(i).contestant().name()),
+          List.of(Spread.of(times[i]).cell("%.1f", " ms")));
     }
-    return rows;
   }
 }
