@@ -654,11 +654,16 @@
           -Xep:FutureTransformAsync:OFF -Xep:LenientFormatStringValidation:OFF -Xep:ExpensiveLenientFormatString:OFF
           -Xep:CompileTimeConstant:OFF -Xep:ForOverride:OFF -Xep:GuardedBy:OFF -Xep:Immutable:OFF -Xep:RestrictedApi:OFF
         </errorprone.unused>
-        <!-- Costly checks of Javadoc and of the design of an API, which tests do not have. -->
-        <errorprone.api>
-          -Xep:AlmostJavadoc:OFF -Xep:NotJavadoc:OFF -Xep:InvalidInlineTag:OFF -Xep:NonApiType:OFF -Xep:MixedMutabilityReturnType:OFF
-          -Xep:SameNameButDifferent:OFF
-        </errorprone.api>
+        <!-- For tests: the checks that find dead code, or a test that passes or fails by accident. .ci/lint makes all others too. -->
+        <errorprone.tests>
+          -XepDisableAllChecks
+          -Xep:UnusedMethod:WARN -Xep:UnusedNestedClass:WARN -Xep:UnusedVariable:WARN -Xep:ModifiedButNotUsed:WARN -Xep:DeadException:WARN
+          -Xep:CheckReturnValue:WARN -Xep:ReturnValueIgnored:WARN -Xep:FutureReturnValueIgnored:WARN -Xep:LoopConditionChecker:WARN
+          -Xep:AssertionFailureIgnored:WARN -Xep:CatchAndPrintStackTrace:WARN -Xep:EmptyCatch:WARN -Xep:Finally:WARN -Xep:MissingFail:WARN
+          -Xep:ArrayEquals:WARN -Xep:CollectionIncompatibleType:WARN -Xep:EqualsIncompatibleType:WARN -Xep:ReferenceEquality:WARN
+          -Xep:NonAtomicVolatileUpdate:WARN -Xep:WaitNotInLoop:WARN -Xep:StreamResourceLeak:WARN
+          -Xep:DefaultCharset:WARN -Xep:FormatString:WARN -Xep:IntLongMath:WARN -Xep:OperatorPrecedence:WARN
+        </errorprone.tests>
         <rondo.tags>!full</rondo.tags>
         <quick.phase>none</quick.phase>
         <slow.phase>test</slow.phase>
@@ -729,7 +734,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDprocloader=SharedLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.unused} ${errorprone.api} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.unused} ${errorprone.tests} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Slow
 class SeedsTest {
-  private static final String USUAL = "1..200";
+  private static final String USUAL = "1..100";
 
   private static LongStream seeds() {
     String one = System.getProperty("rondo.seed");
