@@ -2,6 +2,7 @@ package dev.rondo.etcd.benchmarks;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +30,11 @@ public final class MarkdownTable {
   /** Returns the caption and the table, each after an empty line. */
   public String under(String caption) {
     return "\n" + caption + ":\n\n" + text;
+  }
+
+  /** Formats a number in the same way in every locale. */
+  public static String figure(String format, Number number) {
+    return String.format(Locale.ROOT, format, number);
   }
 
   /** Returns the words with which a caption names this machine. */

@@ -1,9 +1,12 @@
 package dev.rondo.etcd.benchmarks.cache;
 
+import static dev.rondo.etcd.benchmarks.MarkdownTable.figure;
+
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.companion.CompanionCluster;
@@ -40,6 +43,11 @@ public final class CacheBenchmark {
   private static final int OPS = 100; // per transaction
   private static final double GOAL = 0.5;
 
+  private final MarkdownTable table =
+      new MarkdownTable(
+          List.of("read"),
+          List.of(
+              "threads", "by the tree, in a second", "skip list / tree", "cache / tree", "goal"));
   private int rounds = 9;
   private Duration round = Duration.ofMillis(500);
   private int keys = 100_000;
@@ -65,10 +73,13 @@ public final class CacheBenchmark {
       fill(kv);
       long start = System.nanoTime();
       try (KeyCache cache = kv.cache(RANGE)) {
-        line(
-            "%,d keys were loaded in %d ms, by a JVM that was warm from writing them.",
-            cache.snapshot().map().size(), Duration.ofNanos(System.nanoTime() - start).toMillis());
+        System.out.printf(
+            Locale.ROOT,
+            "%,d keys were loaded in %d ms, by a JVM that was warm from writing them.%n%n",
+            cache.snapshot().map().size(),
+            Duration.ofNanos(System.nanoTime() - start).toMillis());
         compare(kv, cache);
+        System.out.print(table);
       }
     }
   }
@@ -98,9 +109,6 @@ public final class CacheBenchmark {
     Source cached = Source.of(cache);
     List<Source> sources = List.of(tree, skipList, cached);
 
-    line("");
-    line("| read | threads | by the tree, in a second | skip list / tree | cache / tree | goal |");
-    line("|---|--:|--:|--:|--:|--:|");
     for (Read read : Read.values()) {
       for (int i = 0; i < 4; i++) {
         for (Source source : sources) {
@@ -110,13 +118,13 @@ public final class CacheBenchmark {
     }
     for (Read read : Read.values()) {
       for (int threads : new int[] {1, 2}) {
-        print(read, threads, "", rates(cacheReaders, read, threads, sources));
+        row(read.toString(), threads, rates(cacheReaders, read, threads, sources));
       }
     }
     AtomicBoolean isOver = new AtomicBoolean();
     Thread writer = new Thread(() -> write(kv, isOver), "writer");
     writer.start();
-    print(Read.GET, 1, ", while others are written", rates(cacheReaders, Read.GET, 1, sources));
+    row(Read.GET + ", while others are written", 1, rates(cacheReaders, Read.GET, 1, sources));
     isOver.set(true);
     writer.join();
   }
@@ -143,16 +151,11 @@ public final class CacheBenchmark {
     return rates;
   }
 
-  private static void print(Read read, int threads, String also, double[][] rates) {
-    line(
-        "| %s%s | %d | %,.0f | %s | %s | %.1f |",
-        read,
-        also,
-        threads,
-        Spread.of(rates[0]).median(),
-        ratio(rates[1], rates[0]),
-        ratio(rates[2], rates[0]),
-        GOAL);
+  private void row(String read, int threads, double[][] rates) {
+    String ofTree = figure("%,.0f", Spread.of(rates[0]).median());
+    table.row(
+        List.of(read),
+        List.of(threads, ofTree, ratio(rates[1], rates[0]), ratio(rates[2], rates[0]), GOAL));
   }
 
   private static String ratio(double[] rates, double[] ofTree) {
@@ -162,9 +165,5 @@ public final class CacheBenchmark {
     }
     Spread spread = Spread.of(ratios);
     return spread.cell("%.2f", "");
-  }
-
-  private static void line(String format, Object... arguments) {
-    System.out.printf(Locale.ROOT, format + "%n", arguments);
   }
 }

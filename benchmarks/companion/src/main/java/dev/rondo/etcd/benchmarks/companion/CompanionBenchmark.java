@@ -1,8 +1,11 @@
 package dev.rondo.etcd.benchmarks.companion;
 
+import static dev.rondo.etcd.benchmarks.MarkdownTable.figure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Doubles;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import java.io.IOException;
@@ -11,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -34,6 +36,8 @@ public final class CompanionBenchmark {
     LIBRARY
   }
 
+  private final MarkdownTable library =
+      new MarkdownTable(List.of("what"), List.of("companion", "etcd", "companion / etcd", "goal"));
   private int rounds = 7;
   private Duration round = Duration.ofSeconds(2);
   private int keys = 1_000_000;
@@ -56,27 +60,28 @@ public final class CompanionBenchmark {
 
   private void run() throws Exception {
     for (CompanionTable table : tables) {
-      switch (table) {
-        case STARTS -> new ProgramBenchmark(rounds, round).starts();
-        case CALLS -> new ProgramBenchmark(rounds, round).calls();
-        case LIBRARY -> library();
-      }
-      line("");
+      System.out.println(
+          switch (table) {
+            case STARTS -> new ProgramBenchmark(rounds, round).starts();
+            case CALLS -> new ProgramBenchmark(rounds, round).calls();
+            case LIBRARY -> library();
+          });
     }
   }
 
-  private void library() throws Exception {
-    line("| what | companion | etcd | companion / etcd | goal |");
-    line("|---|--:|--:|--:|--:|");
+  private MarkdownTable library() throws Exception {
     coldStart(1, "2000 ms");
     coldStart(3, "4000 ms");
     warmStart(3, "1000 ms");
-    throughput(1, StubCallers.StubCall.PUT, 0.5);
-    throughput(3, StubCallers.StubCall.PUT, 0.4);
-    throughput(3, StubCallers.StubCall.GET, 0.5);
-    throughput(3, StubCallers.StubCall.LOCAL_GET, 0.8);
+    throughput(1, StubCallers.StubCall.PUT, "0.5");
+    throughput(3, StubCallers.StubCall.PUT, "0.4");
+    throughput(3, StubCallers.StubCall.GET, "0.5");
+    throughput(3, StubCallers.StubCall.LOCAL_GET, "0.8");
     long heap = child(Heap.class, "-Xmx1200m", Integer.toString(keys));
-    line("| heap of one member with %,d keys of 256 B | %d MiB | | | 1024 MiB |", keys, heap);
+    library.row(
+        List.of(figure("heap of one member with %,d keys of 256 B", keys)),
+        List.of(heap + " MiB", "", "", "1024 MiB"));
+    return library;
   }
 
   private void coldStart(int members, String goal) throws Exception {
@@ -86,7 +91,7 @@ public final class CompanionBenchmark {
       companion.add((double) child(FirstWrite.class, "-Xmx512m", Integer.toString(members)));
       etcd.add(firstWrite(() -> StartedCluster.etcd(members)));
     }
-    starts("first write from a cold JVM, members: " + members, companion, etcd, goal);
+    row("first write from a cold JVM, members: " + members, "%.0f ms", companion, etcd, goal);
   }
 
   private void warmStart(int members, String goal) throws Exception {
@@ -97,7 +102,7 @@ public final class CompanionBenchmark {
       companion.add(firstWrite(() -> StartedCluster.companion(members)));
       etcd.add(firstWrite(() -> StartedCluster.etcd(members)));
     }
-    starts("first write, warm, members: " + members, companion, etcd, goal);
+    row("first write, warm, members: " + members, "%.0f ms", companion, etcd, goal);
   }
 
   private interface Start {
@@ -113,14 +118,15 @@ public final class CompanionBenchmark {
     }
   }
 
-  private static void starts(String what, List<Double> companion, List<Double> etcd, String goal) {
-    line(
-        "| %s | %.0f ms | %.0f ms | %.2f | %s |",
-        what, median(companion), median(etcd), median(ratios(companion, etcd)), goal);
+  private void row(
+      String what, String format, List<Double> companion, List<Double> etcd, String goal) {
+    String ratio = median("%.2f", ratios(companion, etcd));
+    library.row(
+        List.of(what), List.of(median(format, companion), median(format, etcd), ratio, goal));
   }
 
   /** Measures both clusters in turn. Both run all the time, and one is always idle. */
-  private void throughput(int members, StubCallers.StubCall stubCall, double goal)
+  private void throughput(int members, StubCallers.StubCall stubCall, String goal)
       throws Exception {
     List<Double> companion = new ArrayList<>();
     List<Double> etcd = new ArrayList<>();
@@ -137,9 +143,7 @@ public final class CompanionBenchmark {
         etcd.add(onTheirs.perSecond(stubCall, round));
       }
     }
-    line(
-        "| %ss in a second, 64 callers, members: %d | %.0f | %.0f | %.2f | %.1f |",
-        stubCall, members, median(companion), median(etcd), median(ratios(companion, etcd)), goal);
+    row(stubCall + "s in a second, 64 callers, members: " + members, "%.0f", companion, etcd, goal);
   }
 
   /** Runs a program in its own JVM, and returns the number that it prints. */
@@ -174,11 +178,7 @@ public final class CompanionBenchmark {
     return ratios;
   }
 
-  static double median(List<Double> numbers) {
-    return Spread.of(numbers.stream().mapToDouble(Double::doubleValue).toArray()).median();
-  }
-
-  static void line(String format, Object... arguments) {
-    System.out.printf(Locale.ROOT, format + "%n", arguments);
+  static String median(String format, List<Double> numbers) {
+    return figure(format, Spread.of(Doubles.toArray(numbers)).median());
   }
 }

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.benchmarks.companion;
 
-import static dev.rondo.etcd.benchmarks.companion.CompanionBenchmark.line;
 import static dev.rondo.etcd.benchmarks.companion.CompanionBenchmark.median;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.companion.ServerProcesses.Durability;
 import dev.rondo.etcd.benchmarks.companion.ServerProcesses.ServerKind;
 import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
@@ -12,21 +12,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Measures the companion as a program, beside etcd. */
 record ProgramBenchmark(int rounds, Duration round) {
   private static final Duration IDLING = Duration.ofSeconds(30);
 
-  /** Prints the time to the first write, the memory after it, and the CPU of idle members. */
-  void starts() throws Exception {
+  /** Returns the time to the first write, the memory after it, and the CPU of idle members. */
+  MarkdownTable starts() throws Exception {
     measureStart(
         ServerKind.LAUNCHER,
         1,
         new ProgramRow(),
         new ProgramRow()); // writes the class-data archive
-    header();
+    MarkdownTable table = newTable();
     for (int members : List.of(1, 3)) {
       ProgramRow millis = new ProgramRow();
       ProgramRow memory = new ProgramRow();
@@ -35,10 +34,11 @@ record ProgramBenchmark(int rounds, Duration round) {
           measureStart(kind, members, millis, memory);
         }
       }
-      millis.print("first write, members: " + members, "%.0f ms");
-      memory.print("resident after it, members: " + members, "%.0f MiB");
+      millis.addTo(table, "first write, members: " + members, "%.0f ms");
+      memory.addTo(table, "resident after it, members: " + members, "%.0f MiB");
     }
-    idle();
+    idle(table);
+    return table;
   }
 
   private static void measureStart(
@@ -53,10 +53,9 @@ record ProgramBenchmark(int rounds, Duration round) {
   }
 
   /**
-   * Prints the CPU of three idle members for two spans of time: the JIT compiler works in the
-   * first.
+   * Adds the CPU of three idle members for two spans of time: the JIT compiler works in the first.
    */
-  private static void idle() throws Exception {
+  private static void idle(MarkdownTable table) throws Exception {
     try (Closer closer = Closer.create()) {
       Map<ServerKind, ServerProcesses> all = startAll(3, Durability.MEMORY, closer);
       Thread.sleep(IDLING.toMillis());
@@ -72,8 +71,10 @@ record ProgramBenchmark(int rounds, Duration round) {
                     100.0
                         * (servers.cpuNanos() - before.getOrDefault(kind, 0L))
                         / IDLING.toNanos()));
-        idle.print(
-            "share of a core, 3 members idle for " + span * IDLING.toSeconds() + " s", "%.1f %%");
+        idle.addTo(
+            table,
+            "share of a core, 3 members idle for " + span * IDLING.toSeconds() + " s",
+            "%.1f %%");
       }
     }
   }
@@ -90,18 +91,20 @@ record ProgramBenchmark(int rounds, Duration round) {
   }
 
   /**
-   * Prints the puts and gets a second of 64 callers, with a data directory. The clusters take
+   * Returns the puts and gets a second of 64 callers, with a data directory. The clusters take
    * turns.
    */
-  void calls() throws Exception {
-    header();
+  MarkdownTable calls() throws Exception {
+    MarkdownTable table = newTable();
     for (int members : List.of(1, 3)) {
-      calls(members, Durability.FSYNC, "with fsync");
-      calls(members, Durability.NO_FSYNC, "without fsync");
+      calls(table, members, Durability.FSYNC, "with fsync");
+      calls(table, members, Durability.NO_FSYNC, "without fsync");
     }
+    return table;
   }
 
-  private void calls(int members, Durability durability, String words) throws Exception {
+  private void calls(MarkdownTable table, int members, Durability durability, String words)
+      throws Exception {
     ProgramRow puts = new ProgramRow();
     ProgramRow gets = new ProgramRow();
     try (Closer closer = Closer.create()) {
@@ -119,13 +122,12 @@ record ProgramBenchmark(int rounds, Duration round) {
         }
       }
     }
-    puts.print("puts in a second, " + words + ", members: " + members, "%.0f");
-    gets.print("gets in a second, " + words + ", members: " + members, "%.0f");
+    puts.addTo(table, "puts in a second, " + words + ", members: " + members, "%.0f");
+    gets.addTo(table, "gets in a second, " + words + ", members: " + members, "%.0f");
   }
 
-  private static void header() {
-    line("| what | `java -jar` | launcher | etcd |");
-    line("|---|--:|--:|--:|");
+  private static MarkdownTable newTable() {
+    return new MarkdownTable(List.of("what"), List.of("`java -jar`", "launcher", "etcd"));
   }
 
   /** The measurements of one row, which shows their medians. */
@@ -136,12 +138,8 @@ record ProgramBenchmark(int rounds, Duration round) {
       figures.computeIfAbsent(kind, any -> new ArrayList<>()).add(figure);
     }
 
-    void print(String what, String format) {
-      List<String> cells =
-          figures.values().stream()
-              .map(all -> String.format(Locale.ROOT, format, median(all)))
-              .toList();
-      line("| %s | %s |", what, String.join(" | ", cells));
+    void addTo(MarkdownTable table, String what, String format) {
+      table.row(List.of(what), figures.values().stream().map(all -> median(format, all)).toList());
     }
   }
 }

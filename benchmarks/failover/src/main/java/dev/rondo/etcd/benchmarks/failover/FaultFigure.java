@@ -1,9 +1,9 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.Spread;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -110,7 +110,7 @@ record FaultFigure(String caption, Function<List<List<PartyResult>>, List<String
     if (slow == 0) {
       return all == 0 ? NONE : "0";
     }
-    return String.format(Locale.ROOT, "%.1f", Math.max(0.1, 100.0 * slow / all));
+    return MarkdownTable.figure("%.1f", Math.max(0.1, 100.0 * slow / all));
   }
 
   private static String disorder(List<PartyResult> rounds) {
@@ -130,7 +130,7 @@ record FaultFigure(String caption, Function<List<List<PartyResult>>, List<String
   private static String text(String format, double[] rounds, ToDoubleFunction<Spread> summary) {
     return rounds.length == 0
         ? NONE
-        : String.format(Locale.ROOT, format, summary.applyAsDouble(Spread.of(rounds)))
+        : MarkdownTable.figure(format, summary.applyAsDouble(Spread.of(rounds)))
             .replace("Infinity", "not in the round");
   }
 }

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.MedianInterval;
 import dev.rondo.etcd.benchmarks.Spread;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
@@ -30,7 +30,7 @@ final class Ranking {
 
   private static String cell(double[] client, List<double[]> clients) {
     double median = Spread.of(client).median();
-    String text = String.format(Locale.ROOT, "%.1f", median);
+    String text = MarkdownTable.figure("%.1f", median);
     if (MedianInterval.of(client).isEmpty() || isBeaten(client, clients)) {
       return text;
     }

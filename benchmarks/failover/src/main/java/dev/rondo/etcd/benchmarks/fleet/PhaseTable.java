@@ -5,7 +5,6 @@ import dev.rondo.etcd.benchmarks.Spread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
@@ -91,7 +90,7 @@ final class PhaseTable {
   static String cell(String format, double[] rounds) {
     String text =
         rounds.length == 1
-            ? String.format(Locale.ROOT, format, rounds[0])
+            ? MarkdownTable.figure(format, rounds[0])
             : Spread.of(rounds).cell(format, "");
     return text.replace("Infinity", "given up");
   }

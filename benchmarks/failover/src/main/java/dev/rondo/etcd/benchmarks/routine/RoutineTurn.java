@@ -2,6 +2,7 @@ package dev.rondo.etcd.benchmarks.routine;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
 import dev.rondo.etcd.benchmarks.setup.ClientProcess;
 import dev.rondo.etcd.benchmarks.setup.FrontKind;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** The cluster, the clients and the figures of one contestant in one {@link RoutineEvent}. */
@@ -63,7 +63,7 @@ final class RoutineTurn {
 
   /** Reports a number. Infinity is the time until something that did not happen. */
   void reportDecimal(String figure, double value) {
-    report(figure, Double.isInfinite(value) ? "never" : String.format(Locale.ROOT, "%.2f", value));
+    report(figure, Double.isInfinite(value) ? "never" : MarkdownTable.figure("%.2f", value));
   }
 
   void reportCalls(List<TimedCall> calls) {

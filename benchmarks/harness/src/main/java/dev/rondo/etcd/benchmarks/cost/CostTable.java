@@ -55,7 +55,7 @@ final class CostTable {
   private String text(
       Cell cell, String client, String format, ToDoubleFunction<Measurement> quantity) {
     return client.equals(Contestant.STUB)
-        ? String.format(Locale.ROOT, format, results.median(cell, client, quantity))
+        ? MarkdownTable.figure(format, results.median(cell, client, quantity))
         : ratio(cell, client, quantity).cell("%.2f", "");
   }
 

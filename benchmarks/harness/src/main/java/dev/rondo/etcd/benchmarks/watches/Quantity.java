@@ -1,6 +1,6 @@
 package dev.rondo.etcd.benchmarks.watches;
 
-import java.util.Locale;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 
 /** The quantities that are measured for each client, with the goals for Rondo. */
 enum Quantity {
@@ -41,6 +41,6 @@ enum Quantity {
   }
 
   String text(double value) {
-    return String.format(Locale.ROOT, format, value);
+    return MarkdownTable.figure(format, value);
   }
 }
