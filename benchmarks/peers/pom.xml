@@ -23,6 +23,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The peers have no tests, so Surefire would fail a build that names one with -Dtest. -->
+    <skipTests>true</skipTests>
   </properties>
 
   <dependencies>
