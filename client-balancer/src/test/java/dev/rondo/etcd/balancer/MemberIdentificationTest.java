@@ -109,6 +109,18 @@ class MemberIdentificationTest {
     servers.get(index).on(MaintenanceGrpc.getStatusMethod(), (request, call) -> call.reply(status));
   }
 
+  /** As a member without its leader does. A response would show that the leader is alive. */
+  private static void ignoreQuorumProbes(ScriptedServer server) {
+    server.scriptQuorumProbes();
+    server.on(
+        KVGrpc.getRangeMethod(),
+        (request, call) -> {
+          if (!request.getCountOnly()) {
+            call.reply(RangeResponse.newBuilder().setHeader(header(7)).build());
+          }
+        });
+  }
+
   private Calls connect(PickPolicy policy) {
     Calls calls = startToConnect(policy);
     awaitAllInUse(connection);
@@ -248,11 +260,12 @@ class MemberIdentificationTest {
   void writesWaitWhileTheLeaderIsSuspectAndThenGoToTheNextOne() {
     Calls calls = connect(PickPolicy.LEADER_FOR_WRITES);
     ScriptedServer leader = servers.get(0);
+    servers.forEach(MemberIdentificationTest::ignoreQuorumProbes);
     leader.proxy().blackhole();
     CompletableFuture<PutResponse> inFlight = put(calls);
     Endpoint suspect = Endpoint.parse(leader.endpoint());
-    servers.forEach(
-        each -> get(calls, GET)); // one goes to the leader, and leaves once that is suspect
+    // One goes to the leader, and leaves once that is suspect.
+    servers.forEach(each -> get(calls, LOCAL_GET));
     await()
         .until(
             () -> events.contains(new ConnectionEvent.Rotated("get", suspect, Code.UNAVAILABLE)));
@@ -449,10 +462,7 @@ class MemberIdentificationTest {
   @Test
   @Measured
   void leaderFirstKeepsWritesBackUntilAnotherLeaderIsNamed() {
-    for (ScriptedServer server : servers) {
-      server.scriptQuorumProbes();
-      server.on(KVGrpc.getRangeMethod(), (request, call) -> {}); // no quorum
-    }
+    servers.forEach(MemberIdentificationTest::ignoreQuorumProbes);
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     servers.get(0).stop();
     await().until(() -> connected(connection) == 2);
