@@ -478,6 +478,7 @@ class UnresponsiveEndpointTest {
         Connection.builder()
             .endpoints(first.endpoint())
             .liveness(Duration.ofMillis(100), Duration.ofSeconds(10))
+            .maxConnectionsPerEndpoint(1) // spare attempts to connect would cancel their probes
             .listener(events::add)
             .build();
     connection = made;
@@ -506,6 +507,9 @@ class UnresponsiveEndpointTest {
             () -> Connection.builder().liveness(Duration.ofMillis(99), Duration.ofSeconds(1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("threshold must be PT0.1S to PT1H, was PT0.099S");
+    assertThatThrownBy(
+            () -> Connection.builder().liveness(Duration.ofHours(2), Duration.ofSeconds(1)))
+        .hasMessage("threshold must be PT0.1S to PT1H, was PT2H");
     assertThatThrownBy(() -> Connection.builder().liveness(Duration.ofSeconds(1), Duration.ZERO))
         .hasMessage("probe must be PT0.1S to PT1H, was PT0S");
   }
