@@ -524,6 +524,8 @@ class LoggedInCallsTest {
             "password must be text, and has half a character",
             () -> Connection.builder().token(""),
             "token must have at least one character, was empty",
+            () -> Connection.builder().token("clé"),
+            "token must consist of visible ASCII characters, and has another one",
             () -> Connection.builder().token("two words"),
             "token must consist of visible ASCII characters, and has another one");
 

@@ -115,8 +115,8 @@ public final class Election {
    * OutcomeUnknownException} of a write during a failover, this resigns, logs a warning, and stands
    * again after 0.1 to 5 seconds. These are the errors of the category {@code RETRY_LATER} and the
    * unknown outcomes of the category {@code UNKNOWN}, also as the cause of a {@link
-   * CompletionException} or an {@link ExecutionException}. Whatever else the task throws while this
-   * process leads is logged and thrown.
+   * CompletionException} or an {@link ExecutionException}. A {@link MisconfigurationException} is
+   * never one of them. Whatever else the task throws while this process leads is logged and thrown.
    */
   public <E extends Exception> void leadRepeatedly(String value, LeaderTask<E> task) throws E {
     Objects.requireNonNull(value, "value");

@@ -3,17 +3,23 @@ package dev.rondo.etcd.coordination;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.MisconfigurationException;
+import dev.rondo.etcd.coordination.Election.LeaderTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests on simulated time how soon one leader follows another. */
+/** Tests on simulated time how soon one leader follows another, and when one stands again. */
 class ElectionRecipeTest extends TwoProcesses {
   private CompletableFuture<Leadership> secondStands() {
     CompletableFuture<Leadership> campaign = second.election("a").campaignAsync("second", FOREVER);
@@ -67,8 +73,7 @@ class ElectionRecipeTest extends TwoProcesses {
             leadership -> {
               terms.add(cluster.now());
               if (terms.size() <= waits.size()) {
-                throw EtcdException.of(
-                    Code.UNAVAILABLE, WriteOutcome.UNKNOWN, "put", "no response", null);
+                throw failure(Code.UNAVAILABLE);
               }
             });
 
@@ -77,5 +82,58 @@ class ElectionRecipeTest extends TwoProcesses {
       Duration wait = ofMillis(waits.get(i));
       assertThat(terms.get(i + 1).minus(terms.get(i))).isBetween(wait, wait.plus(MOMENT));
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "SLOT_LOST"})
+  void aCandidateStandsAgainAfterAFutureHasFailedWithAnErrorThatMayPass(Code code)
+      throws Exception {
+    List<Long> tokens = new ArrayList<>();
+    LeaderTask<Exception> task =
+        leadership -> {
+          tokens.add(leadership.token());
+          if (tokens.size() == 1) {
+            throw new ExecutionException(failure(code));
+          }
+        };
+
+    first.election("a").leadRepeatedly("first", task);
+
+    assertThat(tokens).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  static List<EtcdException> lastingErrors() {
+    var call = new EtcdException.Call("put", null, 1);
+    return List.of(
+        failure(Code.UNDECODABLE),
+        new MisconfigurationException(Code.UNAVAILABLE, call, "wrong scheme", null));
+  }
+
+  @ParameterizedTest
+  @MethodSource("lastingErrors")
+  void aCandidateResignsAndThrowsAnErrorThatWillNotPass(EtcdException error) {
+    List<Long> tokens = new ArrayList<>();
+    LeaderTask<EtcdException> task =
+        leadership -> {
+          tokens.add(leadership.token());
+          assertThat(tokens).hasSize(1);
+          throw error;
+        };
+
+    assertThatThrownBy(() -> first.election("a").leadRepeatedly("first", task)).isSameAs(error);
+
+    assertThat(secondStands()).isCompleted();
+  }
+
+  @Test
+  void aLeaderCannotWaitForItsOwnThread() {
+    Leadership leadership = first.election("a").campaign("first", FOREVER);
+
+    assertThatThrownBy(() -> leadership.stopAndJoin(Thread.currentThread(), () -> {}))
+        .hasMessage("worker must be another thread, was the calling one");
+  }
+
+  private static EtcdException failure(Code code) {
+    return EtcdException.of(code, code.outcome(), "put", "failed", null);
   }
 }

@@ -215,6 +215,12 @@ class ServiceRegistrationTest extends TwoProcesses {
     assertThat(cluster.members()).flatMap(SimulatedMember::watchedKeys).containsExactly(KEY);
   }
 
+  @Test
+  void aNegativeGraceIsRefused() {
+    assertThatThrownBy(() -> registry.withGrace(ofSeconds(-1)))
+        .hasMessage("grace must not be negative, was PT-1S");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'', a, name of a service",

@@ -169,12 +169,15 @@ class GetTest {
   }
 
   static Stream<Arguments> refused() {
+    String noBounds =
+        "countOnly must come without bounds of mod and create revisions,"
+            + " because etcd counts the whole range, was with some";
     return Stream.of(
         refusal(get -> get.limit(-1), "limit must be at least 0, was -1"),
-        refusal(
-            get -> get.countOnly().minModRevision(FIVE),
-            "countOnly must come without bounds of mod and create revisions,"
-                + " because etcd counts the whole range, was with some"));
+        refusal(get -> get.countOnly().minModRevision(FIVE), noBounds),
+        refusal(get -> get.countOnly().maxModRevision(FIVE), noBounds),
+        refusal(get -> get.countOnly().minCreateRevision(FIVE), noBounds),
+        refusal(get -> get.countOnly().maxCreateRevision(FIVE), noBounds));
   }
 
   private static Arguments refusal(Consumer<GetOptions> options, String message) {
