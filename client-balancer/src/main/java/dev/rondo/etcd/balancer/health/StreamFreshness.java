@@ -48,8 +48,8 @@ public final class StreamFreshness {
   }
 
   /**
-   * Records that a large response is arriving. Events may wait behind it, so a confirmation counts
-   * a little later.
+   * Records that many bytes of responses are arriving. Events may wait behind them, so a
+   * confirmation counts a little later.
    */
   public synchronized void lineIsBusy(OptionalLong confirmedAt, long now) {
     if (!hasWaitedForLine && isAfter(confirmedAt, currentAt)) {

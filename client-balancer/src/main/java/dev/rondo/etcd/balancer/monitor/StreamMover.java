@@ -161,7 +161,7 @@ final class StreamMover {
       freshness.eventsReceived(/* revision= */ 0, now);
     }
     OptionalLong confirmedAt = stream.confirmedAt(health);
-    if (member.connection().isReceivingFor(0)) {
+    if (member.connection().isLineBusy()) {
       freshness.lineIsBusy(confirmedAt, now);
     }
     if (!freshness.tick(confirmedAt, latest, now)) {

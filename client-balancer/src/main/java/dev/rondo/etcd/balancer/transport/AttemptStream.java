@@ -328,6 +328,9 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundWireSize(long bytes) { // called for each part of a message
     message.addPart();
+    if (kind() != CallAttempt.Kind.STREAM) {
+      connection.inbound().countResponse(bytes);
+    }
     health.signs().dataReceived();
   }
 

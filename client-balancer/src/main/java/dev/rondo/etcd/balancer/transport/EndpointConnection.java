@@ -317,8 +317,13 @@ public final class EndpointConnection {
     return isReceivingFor(Limits.PROMPT);
   }
 
+  /** Returns whether events may be waiting behind responses, even just between two of those. */
+  public boolean isLineBusy() {
+    return inbound.hasBurst() || isReceivingFor(0);
+  }
+
   /** Returns whether a message has been arriving for this long. */
-  public boolean isReceivingFor(long time) {
+  private boolean isReceivingFor(long time) {
     return inbound.isReceivingFor(time) || has(attempt -> attempt.isReceivingFor(time));
   }
 

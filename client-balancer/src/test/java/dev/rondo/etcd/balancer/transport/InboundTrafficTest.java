@@ -57,6 +57,22 @@ class InboundTrafficTest {
   }
 
   @Test
+  void responsesOfOneTickAddUpToABurstThatTheNextTickSees() {
+    traffic.countResponse(40_000);
+    fakes.time.advance(Duration.ofNanos(TICK));
+    traffic.countResponse(40_000);
+    assertThat(traffic.hasBurst()).isFalse();
+
+    traffic.countResponse(40_000);
+    traffic.responseArrived();
+    fakes.time.advance(Duration.ofNanos(TICK));
+    assertThat(traffic.hasBurst()).isTrue();
+
+    fakes.time.advance(Duration.ofNanos(TICK));
+    assertThat(traffic.hasBurst()).isFalse();
+  }
+
+  @Test
   void pingsDoNotCount() {
     readForASecond(17);
 

@@ -46,11 +46,11 @@ class SeedsTest {
 
   /**
    * A JWT that a balancer of requests refuses at once; a token that only an isolated member may
-   * know; events that wait behind large responses after a stall; and an election while a token is
-   * replaced.
+   * know; events that wait behind large responses after a stall; an election while a token is
+   * replaced; and a tick between two responses of a burst.
    */
   @ParameterizedTest
-  @ValueSource(longs = {930_857, 931_540, 931_901, 935_141})
+  @ValueSource(longs = {930_857, 931_540, 931_901, 935_141, 1_799_004_017_925L})
   void rareSeedsPass(long seed) {
     SeededRun.runAll(seed);
   }
