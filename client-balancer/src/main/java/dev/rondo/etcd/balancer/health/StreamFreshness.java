@@ -23,7 +23,7 @@ public final class StreamFreshness {
   private OptionalLong busyUntil = OptionalLong.empty();
   private OptionalLong backlogUntil = OptionalLong.empty();
   private OptionalLong revisionWantedFor = OptionalLong.empty();
-  private boolean hasWaitedForLine; // since currentAt last advanced
+  private OptionalLong lineWaitUntil = OptionalLong.empty(); // since currentAt last advanced
   private long latestEvents; // the revision at which they became due
 
   /** Records that no change before this time has a higher revision. */
@@ -49,12 +49,21 @@ public final class StreamFreshness {
 
   /**
    * Records that many bytes of responses are arriving. Events may wait behind them, so a
-   * confirmation counts a little later.
+   * confirmation counts a little later. After a stall they may wait for seconds, until the line is
+   * free or a later confirmation has come through it.
    */
   public synchronized void lineIsBusy(OptionalLong confirmedAt, long now) {
-    if (!hasWaitedForLine && isAfter(confirmedAt, currentAt)) {
-      hasWaitedForLine = true;
-      busyUntil = OptionalLong.of(now + Limits.BACKLOG_PAUSE);
+    if (!isAfter(confirmedAt, currentAt)) {
+      return;
+    }
+    if (lineWaitUntil.isEmpty()) {
+      lineWaitUntil = OptionalLong.of(now + Limits.BACKLOG_PAUSE);
+      busyUntil = lineWaitUntil;
+    }
+    boolean endsStall = isAfter(OptionalLong.of(confirmedAt.getAsLong() - Limits.STALL), currentAt);
+    OptionalLong free = OptionalLong.of(now + Limits.QUIET_STREAM);
+    if (endsStall && isAfter(lineWaitUntil, confirmedAt) && isAfter(free, busyUntil)) {
+      busyUntil = free;
     }
   }
 
@@ -72,7 +81,7 @@ public final class StreamFreshness {
     OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
     if (isAfter(reached, currentAt) && isAfter(reached, backlogUntil)) {
       currentAt = reached;
-      hasWaitedForLine = false;
+      lineWaitUntil = OptionalLong.empty();
       timeline.add(reached.getAsLong(), latest); // in case the confirmation had no revision
     }
     return isQuiet;

@@ -82,6 +82,41 @@ class StreamFreshnessTest {
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(3_700));
   }
 
+  /** Ticks on a busy line, through which no later confirmation comes. */
+  private void burst(long confirmedAt, long from, long until) {
+    for (long now = from; now <= until; now += 50) {
+      freshness.lineIsBusy(OptionalLong.of(at(confirmedAt)), at(now));
+      freshness.tick(OptionalLong.of(at(confirmedAt)), confirmedAt, at(now));
+    }
+  }
+
+  @Test
+  void onABusyLineAHeartbeatCountsHalfASecondLater() {
+    burst(2_000, 2_000, 2_500);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
+
+    burst(2_000, 2_550, 2_550);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(2_000));
+  }
+
+  @Test
+  void afterAStallAHeartbeatCountsOnceTheLineIsFree() {
+    burst(9_000, 9_000, 12_000);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
+
+    freshness.tick(OptionalLong.of(at(9_000)), 9_000, at(12_250));
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(9_000));
+  }
+
+  @Test
+  void afterAStallALaterHeartbeatCountsOnALineThatStaysBusy() {
+    burst(9_000, 9_000, 12_000);
+
+    burst(10_000, 12_050, 12_250);
+
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(10_000));
+  }
+
   @Test
   void onlyABusyStreamWantsTheRevisionThatAHeartbeatLacks() {
     OptionalLong first = OptionalLong.of(at(2_000));
