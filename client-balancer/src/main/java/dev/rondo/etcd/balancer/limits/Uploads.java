@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.limits;
 
 import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The large requests that are on their way to one member, which sends nothing while it receives
@@ -46,6 +47,7 @@ public final class Uploads {
   private double measuredNanos;
   private long largestAnswered;
   private long lastAnswerAt;
+  private @Nullable Upload lastAnswered;
 
   public Uploads(LongSupplier clock) {
     this.clock = clock;
@@ -73,6 +75,18 @@ public final class Uploads {
     measuredNanos = weight * measuredNanos + took;
     largestAnswered = Math.max(largestAnswered, answered.bytes);
     lastAnswerAt = now;
+    lastAnswered = answered;
+  }
+
+  /**
+   * Returns whether a request must have arrived, because a later one of at least its size has.
+   *
+   * @param upload null if the request is small
+   */
+  public synchronized boolean hasArrived(long sentAt, @Nullable Upload upload) {
+    return lastAnswered != null
+        && lastAnswered.start - sentAt > 0
+        && (upload == null || upload.bytes <= lastAnswered.bytes);
   }
 
   /** Returns the time within which all that was sent so far should arrive. */

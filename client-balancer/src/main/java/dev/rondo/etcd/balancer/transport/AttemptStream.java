@@ -149,7 +149,10 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** As {@link #waited}, with later uploads. They slow a request down, while probes get past. */
   public long waitedAfterAllUploads() {
-    return Math.min(waited(), age() - health.signs().uploads().allowance());
+    Uploads uploads = health.signs().uploads();
+    return uploads.hasArrived(startNanos, upload)
+        ? waited()
+        : Math.min(waited(), age() - uploads.allowance());
   }
 
   /** Returns whether the member has shown a later Raft term since the attempt began. */

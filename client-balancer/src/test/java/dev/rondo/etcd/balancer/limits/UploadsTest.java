@@ -71,6 +71,21 @@ class UploadsTest {
     assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
   }
 
+  @Test
+  void aRequestHasArrivedOnceALaterOneOfAtLeastItsSizeIsAnswered() {
+    long sentAt = time.nanoTime();
+    Uploads.Upload upload = uploads.start(MEGABYTE);
+    answer(1, MEGABYTE, Duration.ofMillis(50));
+    assertThat(uploads.hasArrived(sentAt, null)).as("one of the same time").isFalse();
+
+    answer(1, 20_000, Duration.ofMillis(1));
+    assertThat(uploads.hasArrived(sentAt, null)).isTrue();
+    assertThat(uploads.hasArrived(sentAt, upload)).isFalse();
+
+    answer(1, MEGABYTE, Duration.ofMillis(50));
+    assertThat(uploads.hasArrived(sentAt, upload)).isTrue();
+  }
+
   private void answer(int requests, int bytes, Duration after) {
     List<Uploads.Upload> sent = start(requests, bytes);
     time.advance(after);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -14,6 +15,7 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,33 @@ class LargeValuesTimingTest {
   }
 
   @Test
+  void aLostValueDoesNotPutOffTheEndOfAnEarlierOneOnceAnotherHasArrived() {
+    var builder = Connection.builder().policy(PickPolicy.ROUND_ROBIN).listener(events::add);
+    KvClient inTurn = KvClient.over(cluster.connect(cluster.newProcess(), builder));
+    SimulatedMember next = cluster.followers().get(0);
+    cluster.await(putThroughEachMember(inTurn, "small"));
+    cluster.leader().freeze();
+    CompletableFuture<?> lost = putThroughEachMember(inTurn, MEGABYTE);
+    cluster.advance(Duration.ofMillis(500));
+    events.clear();
+    cluster.consensus().elect(next);
+    for (int i = 0; i < 3; i++) {
+      var unused = inTurn.async().get("key"); // one shows the new term
+    }
+    cluster.runUntil(
+        "the client knows the leader",
+        () -> events.stream().anyMatch(ConnectionEvent.LeaderSeen.class::isInstance));
+
+    // The other follower has not heard of the election yet.
+    var unused = putThroughEachMember(inTurn, MEGABYTE);
+    cluster.advance(Duration.ofMillis(200));
+    unused = putThroughEachMember(inTurn, MEGABYTE);
+
+    assertThat(cluster.runUntil("the lost puts have ended", lost::isDone))
+        .isLessThan(Duration.ofSeconds(2));
+  }
+
+  @Test
   void aReadLeavesAMemberThatFallsSilentInTheMiddleOfItsResponse() {
     kv.put("key", MEGABYTE);
     setBandwidth(80 * MEGABIT);
@@ -102,6 +131,13 @@ class LargeValuesTimingTest {
 
     assertThat(cluster.time(() -> cluster.await(read)))
         .isBetween(Duration.ofMillis(200), Duration.ofMillis(600));
+  }
+
+  private CompletableFuture<?> putThroughEachMember(KvClient inTurn, String value) {
+    return CompletableFuture.allOf(
+        cluster.members().stream()
+            .map(member -> inTurn.async().put("key", value))
+            .toArray(CompletableFuture[]::new));
   }
 
   private void setBandwidth(long bytesPerSecond) {
