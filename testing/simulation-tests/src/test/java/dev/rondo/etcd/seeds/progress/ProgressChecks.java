@@ -11,10 +11,13 @@ import dev.rondo.etcd.seeds.fault.OutageTracker;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,7 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
-  private final Map<Long, Long> knowsLineSince = new HashMap<>(); // by member
+  private final Map<Long, NavigableSet<Long>> valueArrivals = new HashMap<>(); // by member
 
   private @Nullable LoggedFault oldToken; // until the next login
   private int loginTimeouts; // since the last login that has succeeded
@@ -84,14 +87,27 @@ public final class ProgressChecks {
 
   /** Records that a write of the client's largest size was answered. */
   public void valueArrived(MemberId member) {
-    knowsLineSince.putIfAbsent(member.value(), loop.now());
+    arrivalsAt(member.value()).add(loop.now());
+  }
+
+  private NavigableSet<Long> arrivalsAt(long member) {
+    return valueArrivals.computeIfAbsent(member, any -> new TreeSet<>());
   }
 
   private boolean knewLineAt(LoggedFault fault) {
     return cluster.members().stream()
         .filter(fault::concerns)
-        .allMatch(
-            member -> knowsLineSince.getOrDefault(member.id(), Long.MAX_VALUE) < fault.start());
+        .allMatch(member -> knewLineTo(member, fault.start()));
+  }
+
+  /** Each new connection has to measure its line again. */
+  private boolean knewLineTo(SimulatedMember member, long time) {
+    Long arrival = arrivalsAt(member.id()).lower(time);
+    return arrival != null
+        && faults
+            .since(arrival, process)
+            .filter(fault -> fault.effect() == FaultEffect.BROKEN && fault.concerns(member))
+            .noneMatch(cut -> cut.start() < time);
   }
 
   /** Returns what distances add to one request. */
