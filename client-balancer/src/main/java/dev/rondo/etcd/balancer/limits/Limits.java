@@ -92,8 +92,8 @@ public record Limits(
   /** TCP fills its packets with more than this, while a ping or a health check takes less. */
   public static final int FULL_PACKET_BYTES = 512;
 
-  /** So many bytes of responses in one tick may fill a line: 10 Mbit/s. */
-  public static final int BURST_BYTES = 65_536;
+  /** So many bytes of responses in one tick may fill a line: 1 Mbit/s carries 6,250. */
+  public static final int BURST_BYTES = 4_096;
 
   /** Caps the estimates. */
   public Limits {

@@ -58,12 +58,12 @@ class InboundTrafficTest {
 
   @Test
   void responsesOfOneTickAddUpToABurstThatTheNextTickSees() {
-    traffic.countResponse(40_000);
+    traffic.countResponse(3_000);
     fakes.time.advance(Duration.ofNanos(TICK));
-    traffic.countResponse(40_000);
+    traffic.countResponse(3_000);
     assertThat(traffic.hasBurst()).isFalse();
 
-    traffic.countResponse(40_000);
+    traffic.countResponse(3_000);
     traffic.responseArrived();
     fakes.time.advance(Duration.ofNanos(TICK));
     assertThat(traffic.hasBurst()).isTrue();
