@@ -216,7 +216,8 @@ public final class SimulatedMember {
   /** Ends all faults of this member. */
   public void heal() {
     loop.note(this, "is healed");
-    if (life == Life.DEAD) {
+    boolean restarts = isDead();
+    if (restarts) {
       start();
     }
     life = Life.RUNNING;
@@ -229,6 +230,12 @@ public final class SimulatedMember {
     peerDelay = Duration.ZERO;
     readTimeout = this::timeOut;
     throttles++;
+    if (restarts) { // etcd joins its cluster before it serves clients
+      consensus
+          .leader()
+          .filter(current -> !equals(current) && consensus.isInQuorum(current))
+          .ifPresent(current -> heardFrom(current, consensus.term()));
+    }
     loop.wake();
   }
 
