@@ -240,6 +240,12 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
+  public boolean needsProgress() {
+    MemberHealth health = attempt.health();
+    return health != null && health.isBalancer() && canRequestProgress();
+  }
+
+  @Override
   public void requestProgress() {
     Q request = progressRequest;
     if (request != null) {

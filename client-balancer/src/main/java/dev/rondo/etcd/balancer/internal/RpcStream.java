@@ -61,6 +61,14 @@ public interface RpcStream<Q> {
     return OptionalLong.empty();
   }
 
+  /**
+   * Returns whether only a progress response can show that this stream is not stuck, because it
+   * goes through a balancer of requests. False while the server would not send one.
+   */
+  default boolean needsProgress() {
+    return false;
+  }
+
   /** Returns whether the member has not confirmed heartbeats for seconds. */
   default boolean isStale() {
     return false;

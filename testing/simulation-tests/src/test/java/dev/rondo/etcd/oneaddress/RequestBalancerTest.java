@@ -144,6 +144,31 @@ class RequestBalancerTest {
   }
 
   @Test
+  void aWatchWhoseStreamHangsWhileItCatchesUpDoesNotLookCurrent() {
+    Revision past = writer.put("large", "small").header().revision();
+    Revision last = writer.put("large", "x".repeat(1_000_000)).header().revision();
+    process.links().forEach(link -> link.setLine(Duration.ZERO, 125_000));
+    process.links().forEach(link -> link.setWindow(16_384));
+    Watch watch = kv.watch(KeyRange.key("large"), each -> each.startRevision(past), batch -> {});
+
+    process.link(watched()).block();
+    cluster.advance(ofSeconds(10));
+
+    assertThat(watch.revision()).isLessThan(last);
+    assertThat(watch.staleness()).isGreaterThanOrEqualTo(ofSeconds(10));
+  }
+
+  @Test
+  void aWatchThatCatchesUpWithoutAnEventBecomesCurrent() {
+    Revision past = writer.put("other", "value").header().revision();
+    Watch watch = kv.watch(KeyRange.key("quiet"), each -> each.startRevision(past), batch -> {});
+
+    cluster.advance(ofSeconds(3));
+
+    assertThat(watch.staleness()).isLessThan(ofSeconds(2));
+  }
+
+  @Test
   void aWatchLeavesAFrozenMemberThatTheBalancerHasTakenOut() {
     List<WatchEvent> received = new ArrayList<>();
     process.front().offer(cluster.followers());

@@ -86,7 +86,9 @@ final class ProgressRequests {
    */
   private void askWhetherCaughtUp() {
     catchUp = null;
-    if (watches().anyMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
+    if (watches()
+        .map(ResumableWatch::freshness)
+        .anyMatch(each -> each.isCatchingUp(manager.now()) || each.awaitsProgress())) {
       requestIfOrdered();
       watchCatchesUp();
     } else if (watches().anyMatch(watch -> watch.freshness().isFromThePast(watch.next()))) {

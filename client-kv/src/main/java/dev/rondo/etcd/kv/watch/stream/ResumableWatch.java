@@ -150,14 +150,14 @@ final class ResumableWatch {
   }
 
   /** Called when a server has created the watch, with the header of the response. */
-  void created(RpcStream<?> stream, ResponseHeader header) {
+  void created(RpcStream<?> stream, ResponseHeader header, boolean isProgressOrdered) {
     state.created(header);
     manager.restoreCheck().created(this, header);
     if (next == 0) {
       startAfter(header.revision());
     }
     boolean wasCutOff = state.get() == WatchState.DISCONNECTED;
-    freshness.created(stream, header.revision().value(), next, manager.now());
+    freshness.created(stream, header.revision().value(), next, isProgressOrdered, manager.now());
     attempts.clearLoadFailure();
     // first, because the caller may read the state as soon as the wait ends
     memberIsStale(stream.isStale());

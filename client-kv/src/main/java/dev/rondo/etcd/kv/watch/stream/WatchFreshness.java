@@ -35,6 +35,7 @@ final class WatchFreshness {
   private volatile @Nullable Source source;
   private volatile long next; // the buffer has got all earlier revisions
   private volatile boolean isHeldBack;
+  private volatile boolean isProgressOrdered; // by the member of the source
 
   WatchFreshness(long now) {
     this.known = now;
@@ -44,7 +45,7 @@ final class WatchFreshness {
   long currentAt() {
     Source from = source;
     long before = known;
-    if (from == null || isHeldBack) {
+    if (from == null || isHeldBack || awaitsProgress()) {
       return before;
     }
     long confirmed = from.stream().currentAt(next).orElse(before);
@@ -52,7 +53,8 @@ final class WatchFreshness {
   }
 
   /** Called when a member at this revision has created the watch, which needs {@code next}. */
-  void created(RpcStream<?> stream, long revision, long next, long now) {
+  void created(RpcStream<?> stream, long revision, long next, boolean isProgressOrdered, long now) {
+    this.isProgressOrdered = isProgressOrdered;
     long missing = Math.min(revision - next + 1, MAX_REVISIONS);
     long validFrom =
         missing <= 0
@@ -66,6 +68,12 @@ final class WatchFreshness {
   boolean isCatchingUp(long now) {
     Source at = source;
     return at != null && at.isPastLong() && now - at.validFrom() < 0;
+  }
+
+  /** Returns whether the watch catches up on a stream whose silence may mean that it hangs. */
+  boolean awaitsProgress() {
+    Source at = source;
+    return at != null && isProgressOrdered && next <= at.createdAt() && at.stream().needsProgress();
   }
 
   /** Returns whether the member had this revision before it created the watch. */
@@ -89,7 +97,7 @@ final class WatchFreshness {
   void advancedTo(long revision, long now) {
     Source at = source;
     if (at != null && isFromThePast(next)) {
-      created(at.stream(), at.createdAt(), revision, now);
+      created(at.stream(), at.createdAt(), revision, isProgressOrdered, now);
     }
     next = revision;
   }

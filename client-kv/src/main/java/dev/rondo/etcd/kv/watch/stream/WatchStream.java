@@ -425,7 +425,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     var known = new Created(placement, watch, id, at, progress.requests(), revisions);
     created.put(id, known);
     placement.moveTo(known);
-    watch.created(rpc, header);
+    watch.created(rpc, header, fixes.isProgressOrdered());
     if (!placement.hasLeft()
         && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
       catchingUp.add(known);
