@@ -13,11 +13,8 @@ import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * plus the {@link ManualTimes} of each fault that it has met.
  */
 public final class ProgressChecks {
+  private record AnsweredValue(MemberId member, long sentAt, long answeredAt) {}
+
   private final SimulatedCluster cluster;
   private final EventLoop loop;
   private final FaultLog faults;
@@ -34,7 +33,7 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
-  private final Map<Long, NavigableSet<Long>> valueArrivals = new HashMap<>(); // by member
+  private final List<AnsweredValue> answeredValues = new ArrayList<>();
 
   private @Nullable LoggedFault oldToken; // until the next login
   private int loginTimeouts; // since the last login that has succeeded
@@ -86,12 +85,8 @@ public final class ProgressChecks {
   }
 
   /** Records that a write of the client's largest size was answered. */
-  public void valueArrived(MemberId member) {
-    arrivalsAt(member.value()).add(loop.now());
-  }
-
-  private NavigableSet<Long> arrivalsAt(long member) {
-    return valueArrivals.computeIfAbsent(member, any -> new TreeSet<>());
+  public void valueArrived(MemberId member, long sentAt) {
+    answeredValues.add(new AnsweredValue(member, sentAt, loop.now()));
   }
 
   private boolean knewLineAt(LoggedFault fault) {
@@ -102,12 +97,17 @@ public final class ProgressChecks {
 
   /** Each new connection has to measure its line again. */
   private boolean knewLineTo(SimulatedMember member, long time) {
-    Long arrival = arrivalsAt(member.id()).lower(time);
-    return arrival != null
-        && faults
-            .since(arrival, process)
+    long lastCut =
+        faults
+            .since(0, process)
             .filter(fault -> fault.effect() == FaultEffect.BROKEN && fault.concerns(member))
-            .noneMatch(cut -> cut.start() < time);
+            .mapToLong(LoggedFault::start)
+            .filter(start -> start < time)
+            .max()
+            .orElse(-1);
+    return answeredValues.stream()
+        .filter(value -> value.member().value() == member.id())
+        .anyMatch(value -> value.sentAt() > lastCut && value.answeredAt() < time);
   }
 
   /** Returns what distances add to one request. */
