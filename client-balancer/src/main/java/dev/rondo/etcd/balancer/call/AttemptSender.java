@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -44,6 +45,7 @@ final class AttemptSender<Q, R> {
   private final Q request;
   private final Future<?> result;
   private final Deadline deadline;
+  private final RestoreDetector.StorePosition startPosition;
   private volatile @Nullable ClientCall<Q, R> current; // null between two attempts
   private volatile @Nullable CallAttempt currentAttempt; // likewise
   private volatile @Nullable ObservedAttempt observed; // the latest; null without observers
@@ -65,6 +67,7 @@ final class AttemptSender<Q, R> {
     this.request = request;
     this.result = result;
     this.deadline = calls.scheduler().deadline(calls.timeoutNanos());
+    this.startPosition = calls.history().latest();
   }
 
   /** Makes one attempt, at another endpoint than the avoided ones if there is one. */
@@ -186,6 +189,16 @@ final class AttemptSender<Q, R> {
               ? PendingWrite.lostWithLeaderOnly(losses)
               : null;
     };
+  }
+
+  /** Records the response that ends the call. */
+  void succeeded(R response) {
+    calls.context().succeeded(rpc, startPosition, rpc.header().apply(response));
+  }
+
+  /** Records a response that came second. It counts as a heartbeat, which needs its revision. */
+  void discarded(R response) {
+    calls.history().observe(startPosition, rpc.header().apply(response), /* isOfQuorum= */ false);
   }
 
   /** Records the failure of the attempt in flight. Recording it again changes nothing. */

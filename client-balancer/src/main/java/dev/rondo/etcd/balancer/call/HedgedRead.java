@@ -50,6 +50,8 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   public void ended(@Nullable R response, @Nullable AttemptFailure failure) {
     if (isOver.compareAndSet(false, true)) {
       callback.ended(response, failure);
+    } else if (response != null) {
+      sender.discarded(response);
     }
   }
 

@@ -5,9 +5,9 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
-import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.login.TokenSource;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -34,7 +34,6 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
   private final Function<? super R, ? extends T> result;
-  private final RestoreDetector.StorePosition startPosition;
   private final AttemptSender<Q, R> sender;
   private final @Nullable AuthenticatedSender<R> authenticated; // null if no token is needed
 
@@ -43,7 +42,6 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
     this.calls = calls;
     this.rpc = rpc;
     this.result = result;
-    this.startPosition = calls.history().latest();
     this.sender = new AttemptSender<>(calls, rpc, request, this);
     TokenSource tokens = calls.tokens();
     this.authenticated = tokens == null ? null : new AuthenticatedSender<>(calls, tokens, sender);
@@ -102,7 +100,7 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
   private void lastAttemptEnded(@Nullable R response, @Nullable Throwable failure) {
     try {
       if (failure == null) {
-        calls.context().succeeded(rpc, startPosition, rpc.header().apply(response));
+        sender.succeeded(Objects.requireNonNull(response));
         end(result.apply(response), null);
       } else {
         end(null, failure instanceof AttemptFailure ended ? sender.report().of(ended) : failure);

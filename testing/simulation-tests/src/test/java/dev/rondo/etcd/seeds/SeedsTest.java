@@ -47,10 +47,10 @@ class SeedsTest {
   /**
    * A JWT that a balancer of requests refuses at once; a token that only an isolated member may
    * know; events that wait behind large responses after a stall; an election while a token is
-   * replaced; and a tick between two responses of a burst.
+   * replaced; a tick between two responses of a burst; and a copy of a read that loses its race.
    */
   @ParameterizedTest
-  @ValueSource(longs = {930_857, 931_540, 931_901, 935_141, 1_799_004_017_925L})
+  @ValueSource(longs = {930_857, 931_540, 931_901, 935_141, 1_799_004_017_925L, 2_015_933})
   void rareSeedsPass(long seed) {
     SeededRun.runAll(seed);
   }
