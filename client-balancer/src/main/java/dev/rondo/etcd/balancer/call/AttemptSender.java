@@ -155,6 +155,7 @@ final class AttemptSender<Q, R> {
     ObservedAttempt report = observed;
     AttemptCallback<R> ended = report == null ? callback : report.reporting(attempt, callback);
     attempt.setToken(token);
+    attempt.setKnownTerm(startPosition.term());
     call.start(
         new ResponseListener(attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));

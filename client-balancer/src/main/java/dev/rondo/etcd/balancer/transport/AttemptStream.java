@@ -72,7 +72,7 @@ public final class AttemptStream extends ClientStreamTracer {
     this.clock = health.clock();
     this.message = new ArrivingMessage(clock);
     this.number = number;
-    this.startTerm = connection.term();
+    this.startTerm = Math.max(connection.term(), attempt.knownTerm()); // an idle one is outdated
     this.start = clock.now();
     this.startNanos = clock.nanoTime();
   }

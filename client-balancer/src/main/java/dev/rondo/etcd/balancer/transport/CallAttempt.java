@@ -61,6 +61,7 @@ public final class CallAttempt {
   private @Nullable Hedge hedge; // set before the attempt starts
   private @Nullable Token token; // set before the attempt starts
   private boolean isCopy; // set before the attempt starts
+  private long knownTerm; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
   private volatile @Nullable Status evictionReason;
@@ -117,6 +118,15 @@ public final class CallAttempt {
   /** Returns the token that the attempt carries; null for none. */
   public @Nullable Token token() {
     return token;
+  }
+
+  /** Sets the Raft term that the cluster is known to have reached. */
+  public void setKnownTerm(long term) {
+    knownTerm = term;
+  }
+
+  long knownTerm() {
+    return knownTerm;
   }
 
   /** Returns whether a success shows that the member has applied all earlier changes. */
