@@ -23,7 +23,7 @@ public final class StreamFreshness {
   private OptionalLong busyUntil = OptionalLong.empty();
   private OptionalLong backlogUntil = OptionalLong.empty();
   private OptionalLong revisionWantedFor = OptionalLong.empty();
-  private OptionalLong lineWaitUntil = OptionalLong.empty(); // since currentAt last advanced
+  private OptionalLong waitUntil = OptionalLong.empty(); // since currentAt last advanced
   private long latestEvents; // the revision at which they became due
 
   /** Records that no change before this time has a higher revision. */
@@ -56,14 +56,28 @@ public final class StreamFreshness {
     if (!isAfter(confirmedAt, currentAt)) {
       return;
     }
-    if (lineWaitUntil.isEmpty()) {
-      lineWaitUntil = OptionalLong.of(now + Limits.BACKLOG_PAUSE);
-      busyUntil = lineWaitUntil;
+    beginWait(now + Limits.BACKLOG_PAUSE);
+    if (endsStall(confirmedAt) && isAfter(waitUntil, confirmedAt)) {
+      stayBusyUntil(now + Limits.QUIET_STREAM);
     }
-    boolean endsStall = isAfter(OptionalLong.of(confirmedAt.getAsLong() - Limits.STALL), currentAt);
-    OptionalLong free = OptionalLong.of(now + Limits.QUIET_STREAM);
-    if (endsStall && isAfter(lineWaitUntil, confirmedAt) && isAfter(free, busyUntil)) {
-      busyUntil = free;
+  }
+
+  private boolean endsStall(OptionalLong confirmedAt) {
+    return confirmedAt.isPresent()
+        && isAfter(OptionalLong.of(confirmedAt.getAsLong() - Limits.STALL), currentAt);
+  }
+
+  /** Lets a confirmation wait for the events that it may have overtaken, unless one has already. */
+  private void beginWait(long until) {
+    if (waitUntil.isEmpty()) {
+      waitUntil = OptionalLong.of(until);
+      stayBusyUntil(until);
+    }
+  }
+
+  private void stayBusyUntil(long time) {
+    if (isAfter(OptionalLong.of(time), busyUntil)) {
+      busyUntil = OptionalLong.of(time);
     }
   }
 
@@ -77,11 +91,14 @@ public final class StreamFreshness {
     if (isAfter(currentAt, confirmedAt)) {
       currentAt = confirmedAt; // the connection has turned out to lead to a balancer
     }
+    if (currentAt.isPresent() && endsStall(confirmedAt)) {
+      beginWait(now + Limits.QUIET_STREAM); // the silence during the stall says nothing
+    }
     boolean isQuiet = isAfter(OptionalLong.of(now), busyUntil);
     OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
     if (isAfter(reached, currentAt) && isAfter(reached, backlogUntil)) {
       currentAt = reached;
-      lineWaitUntil = OptionalLong.empty();
+      waitUntil = OptionalLong.empty();
       timeline.add(reached.getAsLong(), latest); // in case the confirmation had no revision
     }
     return isQuiet;

@@ -100,6 +100,15 @@ class StreamFreshnessTest {
   }
 
   @Test
+  void afterAStallTheSilenceBeginsWithTheHeartbeat() {
+    heartbeats(9_000, 9_200);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
+
+    heartbeats(9_250);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(9_250));
+  }
+
+  @Test
   void afterAStallAHeartbeatCountsOnceTheLineIsFree() {
     burst(9_000, 9_000, 12_000);
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
