@@ -319,9 +319,10 @@ final class SimulatedSocket extends HandlerRegistry {
 
     private void send(MessageLite response) {
       int size = response.getSerializedSize();
-      for (int frame = 0; frame < size / FRAME_BYTES && !isCut; frame++) {
+      ClientStreamTracer caller = tracer;
+      for (int frame = 0; frame < size / FRAME_BYTES && !isCut && open.contains(this); frame++) {
         boolean isFirst = frame == 0;
-        inWindow(FRAME_BYTES, () -> frameArrived(isFirst), this::sendFrame);
+        inWindow(FRAME_BYTES, () -> frameArrived(caller, isFirst), this::sendFrame);
       }
       toClient(size % FRAME_BYTES, () -> respond(response));
     }
@@ -332,13 +333,15 @@ final class SimulatedSocket extends HandlerRegistry {
           arrival);
     }
 
-    private void frameArrived(boolean isFirst) {
+    private void frameArrived(@Nullable ClientStreamTracer caller, boolean isFirst) {
       if (tracer != null) {
         if (isFirst) {
           tracer.inboundMessage(0);
         }
         tracer.inboundWireSize(FRAME_BYTES);
         sendHeaders();
+      } else if (caller != null) { // a real client sees the rest of a cancelled call at its socket
+        caller.inboundWireSize(FRAME_BYTES);
       }
     }
 
