@@ -55,7 +55,7 @@ public final class Bursts implements SeededWorkload {
     Map<String, Revision> guards = drawGuards(first + size - 2);
     Burst burst = new Burst(application, application.drawTimeout(), isIdempotent, guards);
     List<CallKind> mix = isIdempotent ? List.of(calls::put) : drawKinds();
-    if (loop.chance(0.07)) { // few of the other faults hit a batch in flight
+    if (loop.chance(0.07) && !run.hasOneFault()) { // few of the other faults hit a batch in flight
       run.after(loop.millis(2, 12), () -> cutAll(application));
     }
     double spread = loop.oneOf(List.of(0.01, 1.0, 30.0));

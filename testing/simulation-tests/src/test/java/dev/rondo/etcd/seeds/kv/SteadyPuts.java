@@ -101,7 +101,7 @@ public final class SteadyPuts implements SeededWorkload {
         ending -> {
           application.checkWrite(ending, timeout);
           if (ending.isSuccess()) {
-            application.progress.valueArrived(ending.value().header().memberId(), ending.start());
+            application.progress.valueArrived(ending.value().header().memberId());
           }
         });
   }

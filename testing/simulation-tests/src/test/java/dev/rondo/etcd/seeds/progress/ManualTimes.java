@@ -176,7 +176,7 @@ final class ManualTimes {
    * endpoints-tls-login.md, Liveness: a read waits a second for them, and nothing does after an
    * election.
    *
-   * @param knewLine whether the member of a fault had answered one of them on that connection
+   * @param knewLine whether the member of a fault had answered one of them before
    */
   long ofUploads(Promise promise, List<LoggedFault> met, Predicate<LoggedFault> knewLine) {
     List<LoggedFault> stalls = met.stream().filter(ManualTimes::mayCauseMoves).toList();

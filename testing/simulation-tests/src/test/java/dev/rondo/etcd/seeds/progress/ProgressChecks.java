@@ -11,10 +11,10 @@ import dev.rondo.etcd.seeds.fault.OutageTracker;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * plus the {@link ManualTimes} of each fault that it has met.
  */
 public final class ProgressChecks {
-  private record AnsweredValue(MemberId member, long sentAt, long answeredAt) {}
-
   private final SimulatedCluster cluster;
   private final EventLoop loop;
   private final FaultLog faults;
@@ -33,7 +31,7 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
-  private final List<AnsweredValue> answeredValues = new ArrayList<>();
+  private final Map<Long, Long> knowsLineSince = new HashMap<>(); // by member
 
   private @Nullable LoggedFault oldToken; // until the next login
   private int loginTimeouts; // since the last login that has succeeded
@@ -85,29 +83,15 @@ public final class ProgressChecks {
   }
 
   /** Records that a write of the client's largest size was answered. */
-  public void valueArrived(MemberId member, long sentAt) {
-    answeredValues.add(new AnsweredValue(member, sentAt, loop.now()));
+  public void valueArrived(MemberId member) {
+    knowsLineSince.putIfAbsent(member.value(), loop.now());
   }
 
   private boolean knewLineAt(LoggedFault fault) {
     return cluster.members().stream()
         .filter(fault::concerns)
-        .allMatch(member -> knewLineTo(member, fault.start()));
-  }
-
-  /** Each new connection has to measure its line again. */
-  private boolean knewLineTo(SimulatedMember member, long time) {
-    long lastCut =
-        faults
-            .since(0, process)
-            .filter(fault -> fault.effect() == FaultEffect.BROKEN && fault.concerns(member))
-            .mapToLong(LoggedFault::start)
-            .filter(start -> start < time)
-            .max()
-            .orElse(-1);
-    return answeredValues.stream()
-        .filter(value -> value.member().value() == member.id())
-        .anyMatch(value -> value.sentAt() > lastCut && value.answeredAt() < time);
+        .allMatch(
+            member -> knowsLineSince.getOrDefault(member.id(), Long.MAX_VALUE) < fault.start());
   }
 
   /** Returns what distances add to one request. */
