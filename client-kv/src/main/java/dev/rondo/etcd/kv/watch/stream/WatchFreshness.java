@@ -28,14 +28,19 @@ final class WatchFreshness {
    * @param createdAt the revision of the member when it created the watch
    * @param validFrom earlier confirmations of the member do not count
    * @param isPastLong whether sending the past may be much work for the member
+   * @param isProgressOrdered whether the member reports progress only after the events before it
    */
-  private record Source(RpcStream<?> stream, long createdAt, long validFrom, boolean isPastLong) {}
+  private record Source(
+      RpcStream<?> stream,
+      long createdAt,
+      long validFrom,
+      boolean isPastLong,
+      boolean isProgressOrdered) {}
 
   private volatile long known; // from earlier streams, or the start of the watch
   private volatile @Nullable Source source;
   private volatile long next; // the buffer has got all earlier revisions
   private volatile boolean isHeldBack;
-  private volatile boolean isProgressOrdered; // by the member of the source
 
   WatchFreshness(long now) {
     this.known = now;
@@ -54,14 +59,13 @@ final class WatchFreshness {
 
   /** Called when a member at this revision has created the watch, which needs {@code next}. */
   void created(RpcStream<?> stream, long revision, long next, boolean isProgressOrdered, long now) {
-    this.isProgressOrdered = isProgressOrdered;
     long missing = Math.min(revision - next + 1, MAX_REVISIONS);
     long validFrom =
         missing <= 0
             ? known
             : now + MIN_SILENCE.plus(SILENCE_PER_REVISION.multipliedBy(missing)).toNanos();
     this.next = next;
-    source = new Source(stream, revision, validFrom, missing > FEW_REVISIONS);
+    source = new Source(stream, revision, validFrom, missing > FEW_REVISIONS, isProgressOrdered);
   }
 
   /** Returns whether the member may still be sending the watch a long past. */
@@ -73,7 +77,10 @@ final class WatchFreshness {
   /** Returns whether the watch catches up on a stream whose silence may mean that it hangs. */
   boolean awaitsProgress() {
     Source at = source;
-    return at != null && isProgressOrdered && next <= at.createdAt() && at.stream().needsProgress();
+    return at != null
+        && at.isProgressOrdered()
+        && isFromThePast(next)
+        && at.stream().needsProgress();
   }
 
   /** Returns whether the member had this revision before it created the watch. */
@@ -97,7 +104,7 @@ final class WatchFreshness {
   void advancedTo(long revision, long now) {
     Source at = source;
     if (at != null && isFromThePast(next)) {
-      created(at.stream(), at.createdAt(), revision, isProgressOrdered, now);
+      created(at.stream(), at.createdAt(), revision, at.isProgressOrdered(), now);
     }
     next = revision;
   }
