@@ -56,7 +56,7 @@ public record Limits(
   /** A shorter pause does not end a backlog. etcd serves watches that lag every 100 ms. */
   public static final long BACKLOG_PAUSE = millis(500);
 
-  /** Heartbeats come more often than this, unless their member has stalled. */
+  /** A longer gap between confirmations counts as a stall. The default heartbeat leaves none. */
   public static final long STALL = millis(1_500);
 
   /** While no other member responds, it may be this machine that is cut off or overloaded. */
