@@ -91,9 +91,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables>
-            <jdk.net.hosts.file>${project.build.testOutputDirectory}/hosts</jdk.net.hosts.file>
-          </systemPropertyVariables>
+          <!-- The JDK reads this once. An agent may look a host up before Surefire sets its properties. -->
+          <argLine>${test.jvm} "-Djdk.net.hosts.file=${project.build.testOutputDirectory}/hosts"</argLine>
         </configuration>
       </plugin>
     </plugins>
