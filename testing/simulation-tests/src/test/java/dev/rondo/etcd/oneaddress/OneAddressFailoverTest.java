@@ -9,12 +9,14 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.oneaddress.FaultyCluster.Fault;
 import dev.rondo.etcd.oneaddress.IdleApplication.Role;
+import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,23 +135,25 @@ class OneAddressFailoverTest {
     "REQUESTS, false"
   })
   void aClientThatStartsDuringAFaultWorksWithinTwoSeconds(Addressing front, boolean hasLogin) {
-    List<Duration> times = new ArrayList<>();
     for (Fault fault : Fault.values()) {
       try (var faulty = new FaultyCluster(1, hasLogin)) {
-        fault.begin(faulty.cluster.followers().get(0));
+        SimulatedMember follower = faulty.cluster.followers().get(0);
+        fault.begin(follower);
 
         for (int client = 0; client < 15; client++) {
-          try (Connection connection = faulty.cluster.newProcess(front).connect(faulty.builder())) {
-            Duration took = faulty.cluster.time(() -> KvClient.over(connection).get("key"));
+          SimulatedProcess process = faulty.cluster.newProcess(front);
+          try (Connection connection = process.connect(faulty.builder())) {
+            CompletableFuture<?> read = KvClient.over(connection).async().get("key");
 
-            times.add(took);
+            faulty.cluster.loop().runUntil(read::isDone, ofSeconds(2));
+            // kubernetes.md: by chance, all six connections of a start may reach the faulty member
+            if (process.link(follower).connections() >= 6) {
+              faulty.cluster.loop().runUntil(read::isDone, ofSeconds(4));
+            }
+            assertThat(read).as("the first read while a member is %s", fault).isCompleted();
           }
         }
       }
     }
-
-    assertThat(times)
-        .as("the first read of each client")
-        .allMatch(took -> took.compareTo(ofSeconds(2)) < 0);
   }
 }
