@@ -147,7 +147,7 @@ class OneAddressFailoverTest {
 
             faulty.cluster.loop().runUntil(read::isDone, ofSeconds(2));
             // kubernetes.md: by chance, all six connections of a start may reach the faulty member
-            if (process.link(follower).connections() >= 6) {
+            if (front == Addressing.CONNECTIONS && process.link(follower).connections() >= 6) {
               process.front().offer(List.of(faulty.cluster.leader()));
               faulty.cluster.loop().runUntil(read::isDone, ofSeconds(4));
             }
