@@ -27,16 +27,16 @@ enum FaultPreset {
   LATE_EVENTS(
       """
       --clients=rondo,short-heartbeat,reading,jetcd-over-rondo,jetcd,go --fronts=endpoints --rounds=3
-      --faults=frozen,isolated,behind,hung-disk --victims=follower --fault-seconds=6
+      --faults=frozen,isolated,behind,hung-disk --victims=follower --fault-seconds=6 --after-seconds=3
       --callers=0 --holders=0 --changes-per-second=20 --value-bytes=100"""),
   SLOW(
       """
-      --clients=rondo,jetcd,ibm,go --alone --fronts=endpoints --rounds=3 --seconds=2 --warm-up-seconds=10
+      --clients=rondo,jetcd,ibm,go --alone --fronts=endpoints --rounds=3 --seconds=2 --warm-up-seconds=10 --after-seconds=3
       --faults=late,very-late,throttled,far-from-peers,distant,distant-serializable --victims=follower
       --callers=1 --watchers=0 --holders=0 --readers=4 --writers=0 --value-bytes=100"""),
   PICTURE(
       """
-      --picture=docs/frozen-leader.svg --faults=leader-frozen --fronts=endpoints --rounds=1 --before-seconds=5
+      --picture=docs/frozen-leader.svg --faults=leader-frozen --fronts=endpoints --rounds=1 --before-seconds=5 --after-seconds=3
       --callers=1 --watchers=0 --holders=0 --writes-per-second=10""");
 
   private final String options;

@@ -49,8 +49,9 @@ final class FaultSettings {
       times:
         --rounds=9                  how often each fault is measured; ranking needs six
         --warm-up-seconds=5         how long the clients work before the fault of a first round that does not count
-        --before-seconds=3 --fault-seconds=8 --after-seconds=3
-                                    the parts of a round. --seconds=N lets rates count for N s before and in the fault
+        --before-seconds=3 --fault-seconds=8 --after-seconds=10
+                                    the parts of a round. --seconds=N lets rates count for N s before and in the fault.
+                                    Leases are counted at the end. A leader that was frozen can still revoke them 7 s after it resumes
       output:
         --tables=faults             also cost: the connections of idle watchers,
         --start-seconds=5           in this time after their start,
@@ -87,7 +88,7 @@ final class FaultSettings {
   Duration warmUp = Duration.ofSeconds(5);
   Duration before = Duration.ofSeconds(3);
   Duration length = Duration.ofSeconds(8);
-  Duration after = Duration.ofSeconds(3);
+  Duration after = Duration.ofSeconds(10); // outlasts etcd's request timeout of 7 s
   Set<FaultPart> parts = EnumSet.of(FaultPart.FAULTS);
   Duration start = Duration.ofSeconds(5);
   Duration idle = Duration.ofSeconds(10);
