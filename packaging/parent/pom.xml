@@ -18,13 +18,13 @@
   <description>The versions of libraries, and how all Rondo modules are compiled, checked and tested.</description>
 
   <properties>
-    <!-- Libraries that ship, each in the version that grpc-java was built with; tcnative is the one of that Netty. -->
+    <!-- Libraries that ship; docs/decisions/library-range.md says how their versions are chosen. tcnative must be the version that this Netty was built with. -->
     <grpc.version>1.85.1</grpc.version>
-    <netty.version>4.2.17.Final</netty.version>
-    <tcnative.version>2.0.81.Final</tcnative.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <tcnative.version>2.0.85.Final</tcnative.version>
     <protobuf.version>3.25.9</protobuf.version>
     <failsafe.version>3.3.2</failsafe.version>
-    <guava.version>33.6.0-android</guava.version>
+    <guava.version>33.8.0-android</guava.version>
     <pcollections.version>5.0.0</pcollections.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -60,7 +60,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
 
     <!-- Libraries for tests. -->
-    <netty-pkitesting.version>4.2.17.Final</netty-pkitesting.version>
+    <netty-pkitesting.version>4.2.21.Final</netty-pkitesting.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -965,8 +965,6 @@
         <test.verifier/>
         <micrometer.version>1.18.0</micrometer.version>
         <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
-        <netty.version>4.2.21.Final</netty.version>
-        <tcnative.version>2.0.85.Final</tcnative.version>
         <protobuf.version>4.36.2</protobuf.version>
         <spring-boot.version>4.2.0</spring-boot.version>
         <spring-cloud.version>5.1.0</spring-cloud.version>

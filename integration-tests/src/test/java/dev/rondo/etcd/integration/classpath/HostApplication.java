@@ -23,7 +23,7 @@ enum HostApplication {
       "an old protobuf alone", List.of(), List.of("com.google.protobuf:protobuf-java:3.19.6")),
   OLD_EPOLL(
       "a native transport older than the rest of Netty",
-      List.of("io.netty:netty-bom:4.2.17.Final"),
+      List.of("io.netty:netty-bom:4.2.21.Final"),
       List.of(
           "io.netty:netty-transport-native-epoll:jar:linux-x86_64:4.1.86.Final",
           "io.netty:netty-transport-classes-epoll:4.1.86.Final")),
@@ -44,7 +44,7 @@ enum HostApplication {
           "io.grpc:grpc-bom:1.85.1",
           "io.netty:netty-bom:4.2.21.Final",
           "com.google.protobuf:protobuf-bom:4.36.2"),
-      List.of("com.google.guava:guava:33.6.0-jre", "org.slf4j:slf4j-api:2.0.20")),
+      List.of("com.google.guava:guava:33.8.0-jre", "org.slf4j:slf4j-api:2.0.20")),
   SPRING_BOOT_3(
       "Spring Boot 3.5",
       List.of("org.springframework.boot:spring-boot-dependencies:3.5.16"),
