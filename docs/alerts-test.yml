@@ -1,4 +1,4 @@
-# Tests of alerts.yml, with one sample every 30 s: promtool test rules docs/alerts-test.yml
+# Tests of alerts.yml. To run them: promtool test rules docs/alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
@@ -195,3 +195,56 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations: { summary: "The program has not run for seconds, which can cost it leases and locks." }
       - { alertname: RondoProcessPaused, eval_time: 20m, exp_alerts: [] }
+
+  # Micrometer's OTLP registry sends one sample a minute, and its times are in milliseconds.
+  - name: with OTLP, a healthy client and a failover across two samples raise no alert
+    interval: 1m
+    input_series:
+      - { series: 'etcd_client_failures_total{operation="get", status="NO_LEADER", category="RETRY_LATER"}', values: 1+0x4 3 5+0x24 }
+      - { series: 'etcd_client_watches_staleness_milliseconds', values: 1000+0x30 }
+      - { series: 'etcd_client_caches_staleness_milliseconds', values: 1000+0x30 }
+      - { series: 'etcd_client_certificate_expiry_milliseconds', values: 7776000000-60000x30 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: [] }
+
+  - name: with OTLP, calls keep failing
+    interval: 1m
+    input_series:
+      - { series: 'etcd_client_failures_total{operation="get", status="NO_LEADER", category="RETRY_LATER"}', values: 1+6x6 37+0x10 }
+    alert_rule_test:
+      - alertname: RondoCallsFail
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Calls to etcd keep failing." }
+      - { alertname: RondoCallsFail, eval_time: 10m, exp_alerts: [] }
+
+  - name: with OTLP, a watch is stale, and later a cache
+    interval: 1m
+    input_series:
+      - { series: 'etcd_client_watches_staleness_milliseconds', values: 1000+60000x3 1000+0x10 }
+      - { series: 'etcd_client_caches_staleness_milliseconds', values: 1000+0x6 31000+60000x5 }
+    alert_rule_test:
+      - alertname: RondoDataStale
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "A watch or a cache has old data." }
+      - { alertname: RondoDataStale, eval_time: 5m, exp_alerts: [] }
+      - alertname: RondoDataStale
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "A watch or a cache has old data." }
+
+  - name: with OTLP, a certificate enters its last week
+    interval: 1m
+    input_series:
+      - { series: 'etcd_client_certificate_expiry_milliseconds', values: 604860000-60000x5 }
+    alert_rule_test:
+      - { alertname: RondoCertificateExpires, eval_time: 0m, exp_alerts: [] }
+      - alertname: RondoCertificateExpires
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "The client certificate for etcd expires within a week." }

@@ -1,13 +1,19 @@
 # Prometheus rules for programs that use rondo-micrometer. "What to alert on" in production.md explains each alert.
-# They need a scrape interval of at most 30 s.
+# The rules need a sample at least once a minute. They work with the defaults of Micrometer's Prometheus registry, which exports
+# times in seconds, and of its OTLP registry, which sends times in milliseconds once a minute.
 groups:
   - name: rondo
     rules:
       # Locks and elections also time out while others hold them.
+      # rate() needs two samples. If a minute has only one, the rule uses two longer windows, and both must contain a failure.
+      # A single long window would mistake one brief failover for a lasting fault.
       - alert: RondoCallsFail
         expr: |
           sum without (operation, status, category) (
             rate(etcd_client_failures_total{category="RETRY_LATER", operation!~"lock|read lock|semaphore|election"}[1m])
+            or
+            rate(etcd_client_failures_total{category="RETRY_LATER", operation!~"lock|read lock|semaphore|election"}[150s])
+              and rate(etcd_client_failures_total[150s] offset 1m) > 0
           ) > 0
         for: 2m
         labels:
@@ -44,7 +50,9 @@ groups:
 
       # Set the age of data that you can accept.
       - alert: RondoDataStale
-        expr: etcd_client_watches_staleness_seconds > 30 or etcd_client_caches_staleness_seconds > 30
+        expr: |
+          etcd_client_watches_staleness_seconds > 30 or etcd_client_watches_staleness_milliseconds / 1000 > 30
+            or etcd_client_caches_staleness_seconds > 30 or etcd_client_caches_staleness_milliseconds / 1000 > 30
         for: 1m
         labels:
           severity: critical
@@ -85,7 +93,7 @@ groups:
 
       # One alert for all instances. Behind a shared address, a single client may need minutes to find a member again.
       - alert: RondoMemberUnsound
-        expr: avg by (job, member, address, verdict) (max_over_time(etcd_client_members{verdict!~"HEALTHY|SLOW"}[1m])) > 0.2
+        expr: avg by (job, member, address, verdict) (max_over_time(etcd_client_members{verdict!~"HEALTHY|SLOW"}[90s])) > 0.2
         for: 15m
         labels:
           severity: warning
@@ -103,7 +111,7 @@ groups:
 
       # Choose a time that is shorter than what is left of a certificate when you renew it.
       - alert: RondoCertificateExpires
-        expr: etcd_client_certificate_expiry_seconds < 7 * 86400
+        expr: (etcd_client_certificate_expiry_seconds or etcd_client_certificate_expiry_milliseconds / 1000) < 7 * 86400
         labels:
           severity: warning
         annotations:

@@ -107,8 +107,9 @@ class AlertRulesTest {
     assertThat(selectors).isNotEmpty();
     List<String> selected = new ArrayList<>();
     for (MatchResult selector : selectors) {
-      List<String> series =
-          samples.stream().filter(line -> line.matches(selector.group(1) + "[{ ].*")).toList();
+      // The OTLP registry exports the same time gauges in another unit.
+      String metric = selector.group(1).replace("_milliseconds", "_seconds");
+      List<String> series = samples.stream().filter(line -> line.matches(metric + "[{ ].*")).toList();
       assertThat(series).as(selector.group(1)).isNotEmpty();
       selected.addAll(series);
       for (MatchResult matcher : find("(\\w+)[=!~ ]+\"(.*?)\"", selector.group(2))) {
@@ -116,6 +117,15 @@ class AlertRulesTest {
       }
     }
     summedLabels.forEach(label -> assertThat(values(label, selected)).as(label).isNotEmpty());
+  }
+
+  @ParameterizedTest
+  @MethodSource("alerts")
+  void aRuleAcceptsEachTimeGaugeInSecondsAndInMilliseconds(String alert) {
+    String expression = expressionOf(alert);
+
+    assertThat(firstGroups("(\\w+)_milliseconds / 1000", expression))
+        .isEqualTo(firstGroups("(\\w+)_seconds", expression));
   }
 
   @Test
