@@ -61,6 +61,20 @@ tests:
           - exp_labels: { severity: critical, status: NO_SPACE }
             exp_annotations: { summary: "Calls to etcd fail, and retries will not help." }
 
+  - name: two instances see a corrupt member until the alarm is disarmed
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_alarms{alarm="CORRUPT", instance="x"}', values: 0 1 1 1 0 }
+      - { series: 'etcd_client_alarms{alarm="CORRUPT", instance="y"}', values: 0 0 1 1 0 }
+      - { series: 'etcd_client_alarms{alarm="NOSPACE", instance="x"}', values: 0+0x4 }
+    alert_rule_test:
+      - alertname: RondoEtcdAlarm
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical, alarm: CORRUPT }
+            exp_annotations: { summary: "etcd has raised a CORRUPT alarm, and rejects writes." }
+      - { alertname: RondoEtcdAlarm, eval_time: 2m, exp_alerts: [] }
+
   - name: the first refusal counts, and so does a later one
     interval: 30s
     input_series:

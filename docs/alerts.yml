@@ -35,6 +35,14 @@ groups:
         annotations:
           summary: Calls to etcd fail, and retries will not help.
 
+      # Each client reports the same alarms, so this is one alert for all instances.
+      - alert: RondoEtcdAlarm
+        expr: max by (job, alarm) (etcd_client_alarms) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "etcd has raised a {{ $labels.alarm }} alarm, and rejects writes."
+
       - alert: RondoAccessDenied
         expr: |
           sum without (operation, category) (

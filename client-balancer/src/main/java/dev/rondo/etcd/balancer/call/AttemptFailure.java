@@ -168,7 +168,7 @@ final class AttemptFailure extends RuntimeException {
     if (description.startsWith("grpc: received message larger than max")) {
       return Code.REQUEST_TOO_LARGE;
     }
-    if (description.contains("exceeds maximum size")) {
+    if (FailureReason.isResponseTooLarge(description)) {
       return Code.RESPONSE_TOO_LARGE;
     }
     return description.contains("GOAWAY") ? Code.UNAVAILABLE : Code.RESOURCE_EXHAUSTED;

@@ -26,6 +26,7 @@ import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.balancer.transport.MessageMemory;
 import dev.rondo.etcd.balancer.transport.Pin;
+import dev.rondo.etcd.wire.AlarmMember;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -124,6 +125,11 @@ public record GrpcCalls(
   @Override
   public boolean areReadTxnsSafe() {
     return context.channel().cluster().areReadTxnsSafe();
+  }
+
+  @Override
+  public List<AlarmMember> knownAlarms() {
+    return context.channel().cluster().alarms();
   }
 
   /** Returns the options that all attempts of {@code rpc} have. */

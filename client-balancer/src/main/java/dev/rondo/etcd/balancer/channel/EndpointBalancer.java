@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.cluster.AlarmMonitor;
 import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
 import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
@@ -56,6 +57,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final HealthMonitor monitor;
   private final LeaderTracker tracker;
   private final LeaderMonitor leaders;
+  private final AlarmMonitor alarms;
   private final MemberSearch search;
   private final MemberOverview overview;
   private final BalancerContext context;
@@ -104,6 +106,7 @@ final class EndpointBalancer extends LoadBalancer {
             monitor,
             channel.listener()::onEvent,
             this::publish);
+    alarms = new AlarmMonitor(timers, cluster, this::members, monitor::recheck);
     search =
         new MemberSearch(
             timers,
@@ -196,6 +199,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Handles a change of the state of a connector. */
   private void changed() {
+    alarms.update();
     verdictChanged();
     channel.listener().onChange();
     if (hasNoEventLoops()) {
@@ -392,6 +396,7 @@ final class EndpointBalancer extends LoadBalancer {
     connectors.values().forEach(EndpointConnector::close);
     monitor.stop();
     leaders.stop();
+    alarms.stop();
     gracePeriod.stop();
     context.admission().stop();
     onOver.run();

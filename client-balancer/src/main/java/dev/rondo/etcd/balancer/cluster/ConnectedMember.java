@@ -12,8 +12,11 @@ import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.probe.QuorumProber;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.wire.AlarmMember;
+import dev.rondo.etcd.wire.AlarmType;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -36,6 +39,8 @@ public final class ConnectedMember
                   latest != null
                       && latest.hasLeaderInfo()
                       && latest.leaderId() == latest.memberId(),
+          Code.CORRUPT, latest -> lacksAlarm(latest, AlarmType.CORRUPT),
+          Code.NO_SPACE, latest -> lacksAlarm(latest, AlarmType.NOSPACE),
           Code.UNAVAILABLE, latest -> true);
 
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
@@ -55,6 +60,8 @@ public final class ConnectedMember
   private final BiConsumer<ConnectedMember, MemberReport> onReport;
   private final BiConsumer<EndpointConnection, Status> onGone;
   private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
+  private @Nullable List<AlarmMember> alarms; // null until the member has reported its status
+  private long reportedAt;
   private @Nullable Timer promotionProbe;
   private int proxyErrors; // since the last report
 
@@ -100,6 +107,25 @@ public final class ConnectedMember
   public boolean hasLeaderInfo() {
     MemberReport latest = report;
     return latest != null && latest.hasLeaderInfo();
+  }
+
+  /**
+   * Returns the alarms in the member's latest status, or nothing if it has never shown its status.
+   * They stay known when the user's token expires.
+   */
+  Optional<List<AlarmMember>> alarms() {
+    return Optional.ofNullable(alarms);
+  }
+
+  /** Returns when the member last reported anything, by the scheduler's clock. */
+  long reportedAt() {
+    return reportedAt;
+  }
+
+  private static boolean lacksAlarm(@Nullable MemberReport latest, AlarmType type) {
+    return latest != null
+        && latest.hasLeaderInfo()
+        && latest.alarms().stream().noneMatch(alarm -> alarm.getAlarm() == type);
   }
 
   /** Returns whether the member is a voter; true if that is unknown. */
@@ -182,12 +208,14 @@ public final class ConnectedMember
   /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
   public void accept(MemberReport latest) {
     report = latest;
+    reportedAt = timers.scheduler().nanoTime();
     monitored.quorum().setLearner(latest.isLearner());
     if (!latest.version().isEmpty()) {
       connection.health().setVersion(latest.version(), latest.mayRenewWhenDeposed());
     }
     if (latest.hasLeaderInfo()) {
       connection.health().setLeaderless(latest.leaderId() == 0);
+      alarms = latest.alarms();
     }
     if (latest.isLearner() && promotionProbe == null) {
       promotionProbe = timers.schedule(this::probeLearner, LEARNER_PROBE_INTERVAL);

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.cluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class KnownCluster {
   private final RestoreDetector store = new RestoreDetector();
   private volatile LeaderTracker leader = new LeaderTracker();
   private volatile boolean areReadTxnsSafe;
+  private volatile List<AlarmMember> alarms = List.of();
 
   // guarded by this
   private final Set<MemberKey> fragile = new HashSet<>(); // when they were last reached
@@ -70,6 +72,15 @@ public final class KnownCluster {
   /** Returns whether the endpoint is in use only because no listed member is connected. */
   synchronized boolean isFallback(Endpoint endpoint) {
     return !memberEndpoints.isEmpty() && !memberEndpoints.contains(endpoint);
+  }
+
+  /** Returns the alarms that the members have last reported. */
+  public List<AlarmMember> alarms() {
+    return alarms;
+  }
+
+  void setAlarms(List<AlarmMember> reported) {
+    alarms = reported;
   }
 
   /** Returns whether a cluster was chosen for the current endpoints. */

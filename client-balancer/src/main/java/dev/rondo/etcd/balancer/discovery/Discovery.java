@@ -212,7 +212,7 @@ public final class Discovery {
       return;
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    String reason = String.valueOf(cause == null ? null : cause.getMessage());
+    String reason = MemberLookup.reason(cause);
     if (reportFailure(MEMBER_LIST, reason)
         && cause instanceof MemberLookup.MemberListMismatchException) {
       log.warn("{}: the endpoints stay as they are", reason);

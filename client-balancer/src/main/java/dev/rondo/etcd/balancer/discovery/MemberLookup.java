@@ -1,10 +1,13 @@
 package dev.rondo.etcd.balancer.discovery;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListResponse;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Reads the endpoints from the cluster's member list. Supports one request at a time. */
@@ -61,7 +65,19 @@ final class MemberLookup {
     return calls
         .async()
         .with(calls.settings().with(call -> call.timeout(TIMEOUT).background(true)))
-        .call(Rpcs.Cluster.LIST, Rpcs.Cluster.LINEARIZABLE_LIST_REQUEST, answer -> answer);
+        .call(
+            Rpcs.Cluster.LIST.limitedTo(ProbeLimits.MAX_RESPONSE_BYTES),
+            Rpcs.Cluster.LINEARIZABLE_LIST_REQUEST,
+            answer -> answer);
+  }
+
+  /** Returns why a lookup has failed. The usual advice for a large response would not help here. */
+  static String reason(@Nullable Throwable failure) {
+    if (failure instanceof EtcdException known && known.code() == Code.RESPONSE_TOO_LARGE) {
+      return "the member list is larger than %d KiB, which indicates a broken server or proxy"
+          .formatted(ProbeLimits.MAX_RESPONSE_BYTES / 1_024);
+    }
+    return String.valueOf(failure == null ? null : failure.getMessage());
   }
 
   /**

@@ -16,7 +16,11 @@ public enum MemberVerdict {
   STALE,
   /** It sees no leader, or lets a write and a probe wait. No other member has done better. */
   NO_QUORUM,
-  /** It lets a linearizable read wait while others answer: its data is older than theirs. */
+  /**
+   * The member does not have the same data as the others. Either it does not answer linearizable
+   * reads while other members do, or etcd has raised the {@code CORRUPT} alarm for it. The reason
+   * beside the verdict says which.
+   */
   BEHIND,
   /** It cannot confirm a quorum, while other members can. */
   ISOLATED,

@@ -27,6 +27,7 @@ public final class MemberHealth {
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
   private volatile boolean isBalancer;
+  private volatile boolean isCorrupt;
   private boolean isProxy;
   private volatile String version = "";
   private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by the ruling
@@ -73,11 +74,18 @@ public final class MemberHealth {
     return path == ReadPath.LOCAL ? localLatency : quorumLatency;
   }
 
-  /** Returns the verdict. The member is slow if it is slow on either path. */
+  /**
+   * Returns the verdict. The member is slow if it is slow on either path. A corrupt member counts
+   * as behind: its data is not that of the others, and a new verdict would break the exhaustive
+   * switches of applications.
+   */
   public MemberVerdict verdict() {
     MemberVerdict now = judged;
     if (now != MemberVerdict.HEALTHY) {
       return now;
+    }
+    if (isCorrupt) {
+      return MemberVerdict.BEHIND;
     }
     if (isDefragmenting()) {
       return MemberVerdict.DEFRAGMENTING;
@@ -119,7 +127,10 @@ public final class MemberHealth {
       case DEFRAGMENTING -> "this client has asked it to defragment its store";
       case STALE -> "its heartbeats are late, which may be due to this client's network";
       case NO_QUORUM -> noQuorum;
-      case BEHIND -> "it lets reads wait that others answer, as with a slow disk or network";
+      case BEHIND ->
+          isCorrupt
+              ? "etcd has raised the CORRUPT alarm for it, so its data may be damaged"
+              : "it lets reads wait that others answer, as with a slow disk or network";
       case ISOLATED -> noQuorum + ", while another member has a quorum";
       case SILENT -> "it does not respond to a probe, while another member does" + silenceHint();
     };
@@ -219,6 +230,15 @@ public final class MemberHealth {
   /** Returns whether a request of this client may keep the member from responding to others. */
   public boolean isDefragmenting() {
     return defragmentations.get() > 0;
+  }
+
+  /** Returns whether etcd has raised the {@code CORRUPT} alarm for this member. */
+  public boolean isCorrupt() {
+    return isCorrupt;
+  }
+
+  public void setCorrupt(boolean isCorrupt) {
+    this.isCorrupt = isCorrupt;
   }
 
   /** Returns the member's version of etcd, to any thread; empty until it has reported one. */

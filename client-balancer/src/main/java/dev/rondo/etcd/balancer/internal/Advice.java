@@ -64,6 +64,8 @@ public final class Advice {
           case COMPACTED -> "Use a newer revision";
           case FUTURE_REVISION -> "Use a revision from a result of this cluster";
           case NO_SPACE -> "Compact, defragment each member, and disarm the alarm";
+          case CORRUPT ->
+              "Replace the member that etcd's CORRUPT alarm names, and disarm the alarm";
           default -> "";
         };
     return advice.isEmpty() ? reason : reason + ". " + advice;

@@ -12,7 +12,9 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.wire.AlarmMember;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -197,6 +199,11 @@ public interface Calls {
    */
   default boolean areReadTxnsSafe() {
     return true;
+  }
+
+  /** Returns the alarms that the members have last reported to the balancer. */
+  default List<AlarmMember> knownAlarms() {
+    return List.of();
   }
 
   /** Returns the connection's settings for writes. */

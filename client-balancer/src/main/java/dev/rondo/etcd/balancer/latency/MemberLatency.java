@@ -38,6 +38,11 @@ public final class MemberLatency {
     return reads.count() - readsAtComparison;
   }
 
+  /** Returns how long the latest read took, or {@link Long#MAX_VALUE} if there was none. */
+  public long latestReadTime() {
+    return reads.latest(1, 0).getMin();
+  }
+
   LongSummaryStatistics latestReads(long count, int skipped) {
     return reads.latest(count, skipped);
   }

@@ -371,6 +371,19 @@ public record Limits(
     /** The time that the requests with the token get in each round, for a member that lags. */
     public static final long TOKEN_HEAD_START = millis(300);
 
+    /**
+     * The time between two checks for alarms in a client that makes calls. It limits how long reads
+     * can reach a corrupt member, at a fifth of the cost of the watch heartbeat.
+     */
+    public static final long ALARM_INTERVAL = millis(5_000);
+
+    /**
+     * The largest response to a request that the client makes by itself. A real member list takes
+     * about 200 bytes for each member, but a list of empty entries grows about fifty times when it
+     * is parsed.
+     */
+    public static final int MAX_RESPONSE_BYTES = 128 * 1_024;
+
     private ProbeLimits() {}
   }
 

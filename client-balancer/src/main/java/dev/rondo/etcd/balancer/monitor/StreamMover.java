@@ -43,6 +43,10 @@ final class StreamMover {
       Status.UNAVAILABLE.withDescription(
           "the load balancer has chosen a member that is behind, while others respond");
 
+  private static final Status CORRUPT =
+      Status.UNAVAILABLE.withDescription(
+          "moved away from the member, because etcd has raised the CORRUPT alarm for it");
+
   /** The ticks in a row in which one stream is badly served. */
   private static final class Episode {
     final Budget budget;
@@ -119,6 +123,11 @@ final class StreamMover {
       updateFreshness(member, attempt, stream);
     }
     stream.setStale(health.wants(WantedAction.MARK_STALE) || stream.progress().isStale());
+    if (health.isCorrupt() && !stream.isRenewal() && hasHealthyVoter()) {
+      attempt.leave(CORRUPT); // the owner cannot choose to stay, and the move needs no budget
+      health.clock().start();
+      return;
+    }
     if (!isStuck && !RoutingRules.isOvertaken(health.verdict())) {
       if (earlier != null
           && !health.isBalancer()
@@ -148,6 +157,11 @@ final class StreamMover {
         attempt.evict(why);
       }
     }
+  }
+
+  private boolean hasHealthyVoter() {
+    return balancer.targets().get().verdicts(RequiredMember.VOTERS).stream()
+        .anyMatch(RoutingRules::isSound);
   }
 
   private static void updateFreshness(

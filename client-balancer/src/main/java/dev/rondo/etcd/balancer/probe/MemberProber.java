@@ -78,6 +78,8 @@ public final class MemberProber {
           if (response.isAuthRefusal()) {
             statusNeedsToken = true;
             withoutStatus.run();
+          } else if (response.isTooLarge()) {
+            withoutStatus.run(); // or the member would be used without a check of its cluster ID
           } else {
             report.accept(response);
           }
@@ -119,6 +121,14 @@ public final class MemberProber {
     } else {
       status();
     }
+  }
+
+  /** As {@link #leader}, and also logs in if the status needs a token and there is none. */
+  public void statusWithLogin() {
+    if (needsTokenForStatus()) {
+      sender.timers.scheduler().execute(sender.credentials::logInUnlessLoggedIn);
+    }
+    leader();
   }
 
   /**
@@ -198,6 +208,7 @@ public final class MemberProber {
       roster(then);
     } else if (code == Code.NOT_SUPPORTED_FOR_LEARNER
         || code == Code.UNIMPLEMENTED
+        || response.isTooLarge()
         || (response.isAuthRefusal() && !(hadToken && TokenRefusal.isTokenRefused(code)))) {
       then.accept(MemberRoster.UNKNOWN);
     }

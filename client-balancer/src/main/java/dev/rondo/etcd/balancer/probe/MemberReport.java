@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.StatusResponse;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +16,16 @@ import org.jspecify.annotations.Nullable;
  * @param leaderId the ID of the leader in this term; 0 if the member sees none
  * @param isLearner whether it is a learner, which has no vote
  * @param version its version of etcd; empty if not reported
+ * @param alarms the alarms of the whole cluster; reported together with the term
  */
 public record MemberReport(
-    long clusterId, long memberId, long term, long leaderId, boolean isLearner, String version) {
+    long clusterId,
+    long memberId,
+    long term,
+    long leaderId,
+    boolean isLearner,
+    String version,
+    List<AlarmMember> alarms) {
   private static final Pattern RENEWS_WHEN_DEPOSED =
       Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))(\\D.*)?");
 
@@ -31,17 +40,18 @@ public record MemberReport(
           status.getRaftTerm(),
           status.getLeader(),
           status.getIsLearner(),
-          status.getVersion());
+          status.getVersion(),
+          StatusAlarms.of(status));
     }
     boolean isLearner = response.code() == Code.NOT_SUPPORTED_FOR_LEARNER;
     return response.message() != null || isLearner
-        ? new MemberReport(clusterId, memberId, 0, 0, isLearner, "")
+        ? new MemberReport(clusterId, memberId, 0, 0, isLearner, "", List.of())
         : null;
   }
 
   /** Returns the part of this report that holds for whichever member gets the next request. */
   public MemberReport ofAnyMember() {
-    return new MemberReport(clusterId, 0, term, leaderId, false, version);
+    return new MemberReport(clusterId, 0, term, leaderId, false, version, alarms);
   }
 
   /**

@@ -33,6 +33,14 @@ record ProbeResponse<R>(@Nullable R message, ResponseHeader header, Status statu
     return message != null || isAuthRefusal();
   }
 
+  /**
+   * Returns whether the response was larger than a probe accepts. Only a broken server does that.
+   */
+  boolean isTooLarge() {
+    return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && FailureReason.isResponseTooLarge(String.valueOf(status.getDescription()));
+  }
+
   boolean isAuthRefusal() {
     return AUTH_REFUSALS.contains(status.getCode()) || code() == Code.USER_NOT_FOUND;
   }

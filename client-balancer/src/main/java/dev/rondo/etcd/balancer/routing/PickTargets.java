@@ -7,26 +7,30 @@ import dev.rondo.etcd.balancer.transport.RequiredMember;
 import java.util.List;
 
 /**
- * The connected endpoints, by purpose.
+ * The connected endpoints, by purpose. A corrupt member gets reads and streams only if no other
+ * member is connected. It may get writes, which etcd rejects on every member during the alarm.
  *
  * @param leader for writes; empty while these wait for a leader
  * @param quorum for linearizable reads; empty while these wait for a leader
  * @param voters for streams
- * @param all for requests that every member serves alone
+ * @param readers for requests that every member serves alone
+ * @param all for requests that are pinned to one member
  */
 public record PickTargets(
     List<EndpointConnection> leader,
     List<EndpointConnection> quorum,
     List<EndpointConnection> voters,
+    List<EndpointConnection> readers,
     List<EndpointConnection> all) {
   /** The targets while all calls wait. */
   public static final PickTargets NONE =
-      new PickTargets(List.of(), List.of(), List.of(), List.of());
+      new PickTargets(List.of(), List.of(), List.of(), List.of(), List.of());
 
   public PickTargets {
     leader = List.copyOf(leader);
     quorum = List.copyOf(quorum);
     voters = List.copyOf(voters);
+    readers = List.copyOf(readers);
     all = List.copyOf(all);
   }
 
@@ -41,15 +45,23 @@ public record PickTargets(
       List<EndpointConnection> voters,
       List<EndpointConnection> leaders) {
     List<EndpointConnection> all = usable(connected);
+    List<EndpointConnection> readers = usable(preferIntact(connected));
     // if there are only learners, use them: they refuse the calls with a clear error
-    List<EndpointConnection> voting = voters.isEmpty() ? all : usable(voters);
-    List<EndpointConnection> leader = voters.isEmpty() ? all : forWrites(leaders, voters);
+    List<EndpointConnection> voting = voters.isEmpty() ? readers : usable(preferIntact(voters));
+    List<EndpointConnection> leader = voters.isEmpty() ? readers : forWrites(leaders, voters);
     return switch (policy) {
-      case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(voting, voting, voting, all);
-      case LEADER_FOR_WRITES, QUICKEST -> new PickTargets(leader, voting, voting, all);
+      case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(voting, voting, voting, readers, all);
+      case LEADER_FOR_WRITES, QUICKEST -> new PickTargets(leader, voting, voting, readers, all);
       case LEADER_FIRST ->
-          new PickTargets(leader, isAnyOvertaken(leaders) ? voting : leader, voting, all);
+          new PickTargets(leader, isUnfitForReads(leaders) ? voting : leader, voting, readers, all);
     };
+  }
+
+  /** Returns the members without a {@code CORRUPT} alarm, or all members if each has one. */
+  private static List<EndpointConnection> preferIntact(List<EndpointConnection> connections) {
+    List<EndpointConnection> intact =
+        connections.stream().filter(each -> !each.health().isCorrupt()).toList();
+    return intact.isEmpty() ? connections : intact;
   }
 
   private static List<EndpointConnection> forWrites(
@@ -61,10 +73,12 @@ public record PickTargets(
   }
 
   /**
-   * Followers can serve reads without a leader that is behind, but not without one that is silent.
+   * Followers can serve reads in place of a leader that is behind or corrupt, but not of a leader
+   * that is silent.
    */
-  private static boolean isAnyOvertaken(List<EndpointConnection> leaders) {
-    return usable(leaders).stream().anyMatch(each -> RoutingRules.isOvertaken(verdict(each)));
+  private static boolean isUnfitForReads(List<EndpointConnection> leaders) {
+    return usable(leaders).stream()
+        .anyMatch(each -> RoutingRules.isOvertaken(verdict(each)) || each.health().isCorrupt());
   }
 
   private static List<EndpointConnection> usable(List<EndpointConnection> connections) {
@@ -81,7 +95,7 @@ public record PickTargets(
       case LEADER -> leader;
       case QUORUM -> quorum;
       case VOTERS -> voters;
-      case ANY -> all;
+      case ANY -> readers;
     };
   }
 

@@ -37,7 +37,10 @@ public final class RoutingRules {
     return ofLeader == MemberVerdict.NO_QUORUM || ofLeader == MemberVerdict.ISOLATED;
   }
 
-  /** Returns whether the verdict rests on a comparison that another member has won. */
+  /**
+   * Returns whether the verdict rests on a comparison that another member has won, or on a {@code
+   * CORRUPT} alarm.
+   */
   public static boolean isOvertaken(MemberVerdict verdict) {
     return switch (verdict) {
       case BEHIND, ISOLATED, SILENT -> true;

@@ -247,6 +247,18 @@ public final class AttemptStream extends ClientStreamTracer {
     }
   }
 
+  /**
+   * Moves a stream whose connection stays open. Its owner first gets the time of a planned move.
+   * Called at each tick until the stream has ended.
+   */
+  public void leave(Status why) {
+    if (staysUntil == 0) {
+      planMove(why);
+    } else if (!isPreparingMove()) {
+      evict(why);
+    }
+  }
+
   boolean isPreparingMove() {
     return age() < staysUntil && attempt.evictionReason() == null;
   }

@@ -209,6 +209,11 @@ public final class EndpointConnection {
     return attempts.size();
   }
 
+  /** Returns how many calls and streams have started on this connection, without its probes. */
+  public int startedAttempts() {
+    return numbers.get();
+  }
+
   public Iterable<AttemptStream> attempts() {
     return attempts;
   }

@@ -183,6 +183,11 @@ public final class FailureReason {
         && description.contains("missing content-type");
   }
 
+  /** Returns whether this status description is gRPC's for a response above the client's limit. */
+  public static boolean isResponseTooLarge(String description) {
+    return description.contains("exceeds maximum size");
+  }
+
   /**
    * Returns whether a call has ended as it does when a proxy cannot reach the member. Each {@code
    * UNAVAILABLE} of etcd itself names a reason of its own, and so does a rate limit.

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class MemberProbe<R> extends ClientCall.Listener<R> {
   private static final CallOptions.Key<MemberProbe<?>> KEY =
       CallOptions.Key.create("dev.rondo.etcd.question");
+  private static final CallOptions OPTIONS =
+      MessageMemory.limitResponses(
+          CallOptions.DEFAULT.withWaitForReady(), ProbeLimits.MAX_RESPONSE_BYTES);
 
   private final EndpointConnection connection;
   private final boolean isForEtcd; // and not for the gRPC server around it
@@ -48,9 +52,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
     boolean isForEtcd = method.getFullMethodName().startsWith("etcdserverpb.");
     MemberProbe<R> probe = new MemberProbe<>(connection, isForEtcd, then);
     ClientCall<Q, R> call =
-        channel.newCall(
-            method,
-            CallOptions.DEFAULT.withWaitForReady().withDeadline(deadline).withOption(KEY, probe));
+        channel.newCall(method, OPTIONS.withDeadline(deadline).withOption(KEY, probe));
     call.start(probe, headers);
     call.request(2); // one response, and the end of the call
     call.sendMessage(request);

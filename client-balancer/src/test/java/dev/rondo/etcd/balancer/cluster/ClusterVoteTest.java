@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class ClusterVoteTest {
   private final ClusterVote vote = new ClusterVote(Set.of(A, B, C));
 
   private static MemberReport member(long cluster, long id) {
-    return new MemberReport(cluster, id, 2, id, false, "");
+    return new MemberReport(cluster, id, 2, id, false, "", List.of());
   }
 
   @Test

@@ -3,11 +3,14 @@ package dev.rondo.etcd.balancer.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LeaderTrackerTest {
-  private static final MemberReport FIRST_LEADS = new MemberReport(1, 1, 2, 1, false, "");
-  private static final MemberReport SECOND_LEADS = new MemberReport(1, 2, 2, 2, false, "");
+  private static final MemberReport FIRST_LEADS =
+      new MemberReport(1, 1, 2, 1, false, "", List.of());
+  private static final MemberReport SECOND_LEADS =
+      new MemberReport(1, 2, 2, 2, false, "", List.of());
 
   @Test
   void aSecondLeaderOfOneTermIsBelievedOnlyOnceAfterADisconnect() {

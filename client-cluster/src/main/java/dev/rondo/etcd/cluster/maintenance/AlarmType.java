@@ -12,7 +12,10 @@ public record AlarmType(int number) {
    */
   public static final AlarmType NOSPACE = new AlarmType(1);
 
-  /** The data of the members differ. Reads and writes are refused. */
+  /**
+   * The members have different data. etcd rejects writes, but still answers reads, so the client
+   * sends reads and watches to the members that the alarm does not name.
+   */
   public static final AlarmType CORRUPT = new AlarmType(2);
 
   /** Returns the name in etcd's API, or the number if the name is unknown. */

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
 import dev.rondo.etcd.wire.AlarmResponse;
@@ -119,16 +120,15 @@ public class AsyncMaintenanceClient {
 
   private CompletableFuture<List<Alarm>> alarms(
       Rpc<AlarmRequest, AlarmResponse> rpc, AlarmRequest.Builder request) {
-    return calls.call(
-        rpc,
-        request.build(),
-        answer ->
-            answer.getAlarmsList().stream()
-                .map(
-                    alarm ->
-                        new Alarm(
-                            MemberId.of(alarm.getMemberID()), new AlarmType(alarm.getAlarmValue())))
-                .toList());
+    return calls.call(rpc, request.build(), answer -> convert(answer.getAlarmsList()));
+  }
+
+  static List<Alarm> convert(List<AlarmMember> alarms) {
+    return alarms.stream()
+        .map(
+            alarm ->
+                new Alarm(MemberId.of(alarm.getMemberID()), new AlarmType(alarm.getAlarmValue())))
+        .toList();
   }
 
   /** See {@link MaintenanceClient#defragment}. */

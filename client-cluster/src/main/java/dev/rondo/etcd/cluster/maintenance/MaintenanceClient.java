@@ -84,6 +84,18 @@ public class MaintenanceClient {
   }
 
   /**
+   * Returns the {@link AlarmType#CORRUPT} and {@link AlarmType#NOSPACE} alarms that the connection
+   * has last seen, for meters and health checks. Makes no call and does not block.
+   *
+   * <p>The connection checks the alarms every five seconds while it makes calls, and about once a
+   * minute while it is idle. The list is empty if the user may not read the status of the members.
+   * Use {@link #alarms} to ask etcd for the current list.
+   */
+  public List<Alarm> knownAlarms() {
+    return AsyncMaintenanceClient.convert(calls.knownAlarms());
+  }
+
+  /**
    * Disarms one alarm. Returns it, or an empty list if it was not raised.
    *
    * <p>The server raises an alarm again if its cause persists. Before disarming {@link

@@ -2,6 +2,8 @@ package dev.rondo.etcd.micrometer;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.cluster.maintenance.AlarmType;
+import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.CacheStatus;
@@ -12,11 +14,14 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Registers the gauges for what a connection holds: endpoints, leases, watches and caches. */
+/**
+ * Registers the gauges for what a connection holds: endpoints, alarms, leases, watches and caches.
+ */
 final class StateGauges {
   private final RegisteredMeters meters;
 
@@ -26,6 +31,7 @@ final class StateGauges {
 
   void register(Connection connection) {
     endpoints(connection);
+    alarms(MaintenanceClient.over(connection));
     meters.timeGauge(
         "certificate.expiry",
         "The time until the client certificate expires",
@@ -49,6 +55,17 @@ final class StateGauges {
         "Endpoints that reads avoid because they are slow",
         () ->
             connection.endpoints().stream().filter(status -> status.slowBy().isPresent()).count());
+  }
+
+  private void alarms(MaintenanceClient maintenance) {
+    for (AlarmType type : List.of(AlarmType.CORRUPT, AlarmType.NOSPACE)) {
+      meters.gauge(
+          "alarms",
+          "The number of alarms of this type that etcd has raised",
+          () -> maintenance.knownAlarms().stream().filter(each -> each.type().equals(type)).count(),
+          "alarm",
+          type.toString());
+    }
   }
 
   private void leases(LeaseClient leases) {

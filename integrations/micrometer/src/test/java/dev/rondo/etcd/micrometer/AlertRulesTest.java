@@ -109,7 +109,8 @@ class AlertRulesTest {
     for (MatchResult selector : selectors) {
       // The OTLP registry exports the same time gauges in another unit.
       String metric = selector.group(1).replace("_milliseconds", "_seconds");
-      List<String> series = samples.stream().filter(line -> line.matches(metric + "[{ ].*")).toList();
+      List<String> series =
+          samples.stream().filter(line -> line.matches(metric + "[{ ].*")).toList();
       assertThat(series).as(selector.group(1)).isNotEmpty();
       selected.addAll(series);
       for (MatchResult matcher : find("(\\w+)[=!~ ]+\"(.*?)\"", selector.group(2))) {

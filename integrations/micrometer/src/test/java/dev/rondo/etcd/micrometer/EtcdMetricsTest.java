@@ -78,6 +78,22 @@ class EtcdMetricsTest {
   }
 
   @Test
+  void aCorruptMemberIsAnAlarmUntilThatIsDisarmed() {
+    SimulatedMember corrupt = cluster.followers().get(0);
+
+    cluster.consensus().raiseCorruptAlarm(corrupt.id());
+    etcd.kv().get("key");
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(value("alarms", "alarm", "CORRUPT")).isOne();
+    assertThat(value("alarms", "alarm", "NOSPACE")).isZero();
+    assertThat(value("members", "address", corrupt.endpoint(), "verdict", "BEHIND")).isOne();
+    cluster.consensus().disarmAlarms();
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(value("alarms", "alarm", "CORRUPT")).isZero();
+  }
+
+  @Test
   void eachReaderCountsAValueThatCannotBeDecoded() {
     Codec<Integer> numbers =
         Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.utf8()));

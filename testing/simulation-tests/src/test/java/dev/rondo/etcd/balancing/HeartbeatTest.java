@@ -150,7 +150,7 @@ class HeartbeatTest {
       cluster.advance(ofMillis(200));
     }
 
-    assertThat(probes() - before).isEqualTo(100);
+    assertThat(probes() - before).as("the reads, and an alarm check every 5 s").isEqualTo(100 + 4);
     assertThat(watcher.watch.staleness()).isLessThan(ofMillis(800));
   }
 

@@ -4,11 +4,13 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.KnownMember;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.cluster.maintenance.Alarm;
 import dev.rondo.etcd.spring.config.ConfigStatus;
 import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -49,6 +51,10 @@ final class QuorumHealthIndicator extends AbstractHealthIndicator {
     health.withDetail(
         "members",
         etcd.connection().members().stream().map(QuorumHealthIndicator::details).toList());
+    List<Alarm> alarms = etcd.maintenance().knownAlarms();
+    if (!alarms.isEmpty()) { // the status stays up: the application can still read
+      health.withDetail("alarms", alarms.stream().map(QuorumHealthIndicator::details).toList());
+    }
     if (imported != null) {
       health.withDetail("configuration", details(imported.status()));
     }
@@ -62,6 +68,13 @@ final class QuorumHealthIndicator extends AbstractHealthIndicator {
     if (member.verdict() != MemberVerdict.HEALTHY) {
       details.put("reason", member.reason());
     }
+    return details;
+  }
+
+  private static Map<String, Object> details(Alarm alarm) {
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("alarm", alarm.type().toString());
+    details.put("member", alarm.member().toString());
     return details;
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +148,12 @@ public final class EtcdMember {
   /** Returns the process of a member that runs as a local one. */
   public ProcessHandle process() {
     return ((EtcdProcess) runner).handle();
+  }
+
+  /** Returns the file with the keys and values of a member that runs as a local process. */
+  public Path storeFile() {
+    Path clusterFolder = Objects.requireNonNull(log.getParent());
+    return ProcessLauncher.data(clusterFolder, name).resolve("member/snap/db");
   }
 
   /** Requests the metrics of the member, in the format of Prometheus. */

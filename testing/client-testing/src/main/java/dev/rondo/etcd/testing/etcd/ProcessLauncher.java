@@ -80,7 +80,7 @@ final class ProcessLauncher implements Launcher {
     return new EtcdProcess(member, command);
   }
 
-  private static Path data(Path cluster, String member) {
+  static Path data(Path cluster, String member) {
     return cluster.resolve(member + ".data");
   }
 

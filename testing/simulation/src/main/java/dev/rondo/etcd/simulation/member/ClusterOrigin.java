@@ -10,6 +10,10 @@ record ClusterOrigin(long clusterId, int indexOffset, int restores) {
     return new ClusterOrigin(0xc1, setup.age(), 0);
   }
 
+  static ClusterOrigin foreign(ClusterSetup setup) {
+    return new ClusterOrigin(0xf0, setup.age(), 0);
+  }
+
   /** Raft's log begins anew, however many entries have led to the backup. */
   ClusterOrigin restored(int entries, boolean hasNewId) {
     return new ClusterOrigin(hasNewId ? clusterId + 1 : clusterId, -entries, restores + 1);

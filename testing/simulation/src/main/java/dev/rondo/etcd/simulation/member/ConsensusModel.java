@@ -11,10 +11,12 @@ import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ public final class ConsensusModel {
   private static final long FIRST_TERM = 100;
 
   private static final long RESTORED_TERM = 2;
+  private static final int FIRST_FOREIGN_MEMBER = 51;
 
   /** The place in the log at which a backup was taken. */
   public record Backup(int entries) {}
@@ -47,6 +50,7 @@ public final class ConsensusModel {
   private final List<LogProposal> log = new ArrayList<>(); // committed
   private final List<Accepted> uncommitted = new ArrayList<>();
   private final Map<Long, Long> renewedAt = new HashMap<>(); // by lease
+  private final Set<Long> corrupt = new LinkedHashSet<>(); // the member IDs in the alarms
   private Runnable onElection = () -> {};
   private ClusterOrigin origin;
   private boolean wasMemberReplaced;
@@ -56,14 +60,23 @@ public final class ConsensusModel {
 
   /** Starts the members, one of which leads. */
   public ConsensusModel(EventLoop loop, ClusterSetup setup) {
+    this(loop, setup, ClusterOrigin.of(setup), 1);
+  }
+
+  /** Starts a second cluster, whose cluster ID, member IDs and addresses differ from the first. */
+  public static ConsensusModel foreign(EventLoop loop, ClusterSetup setup) {
+    return new ConsensusModel(loop, setup, ClusterOrigin.foreign(setup), FIRST_FOREIGN_MEMBER);
+  }
+
+  private ConsensusModel(EventLoop loop, ClusterSetup setup, ClusterOrigin origin, int firstId) {
     this.setup = setup;
-    this.origin = ClusterOrigin.of(setup);
+    this.origin = origin;
     this.loop = loop;
     this.lane = new Lane(loop, "consensus", () -> false);
     this.history = new StoreHistory(loop);
     this.committed = new StoreCopy(loop, setup, origin, 0);
     committed.store.onCommit(history::committed);
-    for (int id = 1; id <= setup.members(); id++) {
+    for (int id = firstId; id < firstId + setup.members(); id++) {
       members.add(new SimulatedMember(loop, this, id, setup));
     }
     elect(loop.oneOf(members));
@@ -229,6 +242,24 @@ public final class ConsensusModel {
     } else {
       member.heardFrom(Objects.requireNonNull(leader), term);
     }
+  }
+
+  /** Raises the {@code CORRUPT} alarm for this member ID, or for the whole cluster if it is 0. */
+  public void raiseCorruptAlarm(long memberId) {
+    loop.note("store: CORRUPT alarm for", memberId);
+    corrupt.add(memberId);
+  }
+
+  public void disarmAlarms() {
+    loop.note("store: alarms are disarmed");
+    corrupt.clear();
+  }
+
+  /** Returns the alarms as etcd prints them in a member's status. */
+  List<String> alarms() {
+    return corrupt.stream()
+        .map(id -> (id == 0 ? "" : "memberID:" + id + " ") + "alarm:CORRUPT ")
+        .toList();
   }
 
   /** Has the leader compact the store, as etcd does by itself. */

@@ -325,6 +325,7 @@ public final class SimulatedMember {
         .setVersion(setup.version())
         .setLeader(leader == null ? 0 : leader.id)
         .setRaftTerm(term)
+        .addAllErrors(consensus.alarms())
         .build();
   }
 
@@ -398,6 +399,9 @@ public final class SimulatedMember {
   }
 
   void propose(MessageLite request, CallReply reply) {
+    if (StoreCopy.isCommand(request) && !consensus.alarms().isEmpty()) {
+      throw EtcdError.CORRUPT.exception();
+    }
     timeOut(reply);
     forwardSoon(new LogProposal(request, copy, reply));
   }

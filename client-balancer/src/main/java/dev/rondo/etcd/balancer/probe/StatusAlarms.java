@@ -1,0 +1,42 @@
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.wire.AlarmMember;
+import dev.rondo.etcd.wire.AlarmType;
+import dev.rondo.etcd.wire.StatusResponse;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the alarms from a member's status, where etcd lists them only as text. */
+final class StatusAlarms {
+  /**
+   * An alarm in protobuf's text format, such as {@code memberID:42 alarm:CORRUPT}. That format
+   * omits the ID 0, and its spacing differs between etcd builds.
+   */
+  private static final Pattern ALARM =
+      Pattern.compile("\\s*+(?:memberID:\\s*+(\\d{1,20})\\s++)?alarm:\\s*+(CORRUPT|NOSPACE)\\s*+");
+
+  /** Limits the warnings that a broken server can cause. A member has at most two alarms. */
+  private static final int MAX_ALARMS = 64;
+
+  private StatusAlarms() {}
+
+  /** Ignores the other errors in the status, and alarm types that this client does not know. */
+  static List<AlarmMember> of(StatusResponse status) {
+    return status.getErrorsList().stream()
+        .map(ALARM::matcher)
+        .filter(Matcher::matches)
+        .limit(MAX_ALARMS)
+        .map(StatusAlarms::alarm)
+        .toList();
+  }
+
+  private static AlarmMember alarm(Matcher text) {
+    String unsignedId = text.group(1);
+    return AlarmMember.newBuilder()
+        .setMemberID(unsignedId == null ? 0 : new BigInteger(unsignedId).longValue())
+        .setAlarm(AlarmType.valueOf(text.group(2)))
+        .build();
+  }
+}

@@ -1,0 +1,163 @@
+package dev.rondo.etcd.integration.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.cluster.maintenance.Alarm;
+import dev.rondo.etcd.cluster.maintenance.AlarmType;
+import dev.rondo.etcd.integration.AllConnected;
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.WireMember;
+import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.wire.AlarmRequest;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests a cluster with a {@code CORRUPT} alarm. */
+@Timeout(120)
+class CorruptMemberTest {
+  private static final String PRICE = "the price is 100";
+  private static final String DAMAGED_PRICE = "the price is 900";
+
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+
+  /** Older versions do not name the damaged member in their alarm. */
+  static List<EtcdBackend> namingTheMember() {
+    return EtcdBackend.ofVersions("3.6 or newer", version -> version.isAtLeast(3, 6));
+  }
+
+  @ParameterizedTest
+  @MethodSource("namingTheMember")
+  void noReadReturnsTheDamagedValueOnceEtcdHasFoundIt(EtcdBackend backend) throws IOException {
+    try (EtcdCluster cluster =
+            backend.cluster().members(3).flag("--corrupt-check-time=1s").start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      etcd.kv().put("price", PRICE);
+      EtcdMember follower = cluster.followers().get(0);
+      MemberId id = MemberId.of(follower.id());
+
+      damage(follower);
+      await().until(() -> !etcd.maintenance().alarms().isEmpty());
+      await().until(() -> isReportedAsCorrupt(etcd, id));
+
+      for (int i = 0; i < 150; i++) {
+        assertThat(etcd.kv().get("price").orElseThrow().value().utf8()).isEqualTo(PRICE);
+        assertThat(etcd.kv().get("price", get -> get.serializable()).orElseThrow().value().utf8())
+            .isEqualTo(PRICE);
+      }
+      assertThat(log.text()).containsOnlyOnce("etcd has raised the CORRUPT alarm for member " + id);
+      assertThat(etcd.maintenance().statusOfMember(id).header().memberId()).isEqualTo(id);
+      try (WireMember direct = WireMember.of(follower.endpoint())) {
+        assertThat(direct.kv().range(WireMember.get("price")).getKvs(0).getValue().toStringUtf8())
+            .isEqualTo(DAMAGED_PRICE);
+      }
+    }
+  }
+
+  private static void damage(EtcdMember member) throws IOException {
+    member.awaitApplied();
+    member.stop();
+    String store = Files.readString(member.storeFile(), ISO_8859_1);
+    Files.writeString(member.storeFile(), store.replace(PRICE, DAMAGED_PRICE), ISO_8859_1);
+    member.restart();
+    member.awaitApplied();
+  }
+
+  /** Also makes a call, because an idle client checks the alarms only once a minute. */
+  private static boolean isReportedAsCorrupt(Etcd etcd, MemberId member) {
+    etcd.kv().get("a/key");
+    return etcd.connection().members().stream()
+        .anyMatch(
+            known ->
+                known.id().filter(member::equals).isPresent()
+                    && known.verdict() == MemberVerdict.BEHIND
+                    && known.reason().contains("CORRUPT"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+  void readsAvoidTheMemberUntilItsAlarmIsDisarmed(EtcdBackend backend) {
+    try (EtcdCluster cluster = backend.cluster().members(3).start()) {
+      MemberId corrupt = MemberId.of(cluster.followers().get(0).id());
+      raiseAlarm(cluster, corrupt);
+      var builder = Etcd.builder().endpoints(cluster.endpoints()).policy(PickPolicy.ROUND_ROBIN);
+
+      try (Etcd etcd = builder.build()) {
+        await().until(() -> isReportedAsCorrupt(etcd, corrupt));
+        assertThat(membersThatServe(etcd)).doesNotContain(corrupt);
+
+        etcd.maintenance().disarm(new Alarm(corrupt, AlarmType.CORRUPT));
+
+        await().until(() -> membersThatServe(etcd).contains(corrupt));
+      }
+    }
+  }
+
+  private static void raiseAlarm(EtcdCluster cluster, MemberId member) {
+    try (WireMember leader = WireMember.of(cluster.leader().endpoint())) {
+      var unused =
+          leader
+              .maintenance()
+              .alarm(
+                  AlarmRequest.newBuilder()
+                      .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                      .setAlarm(dev.rondo.etcd.wire.AlarmType.CORRUPT)
+                      .setMemberID(member.value())
+                      .build());
+    }
+    cluster.members().forEach(EtcdMember::awaitApplied);
+  }
+
+  private static List<MemberId> membersThatServe(Etcd etcd) {
+    return Stream.generate(() -> etcd.kv().getWithHeader("key").header().memberId())
+        .limit(9)
+        .toList();
+  }
+
+  /** This version shows its status only to administrators. */
+  @Test
+  @FullRun.Scenarios
+  void aUserWhoMayNotReadTheAlarmsSendsNoFurtherRequestsAndLogsNothing() {
+    RequestCounter statuses = RequestCounter.ofCalls(MaintenanceGrpc.getStatusMethod());
+    try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.6.8"));
+        Etcd alice =
+            guarded
+                .client()
+                .user(Guarded.ALICE, Guarded.ALICE_PASSWORD)
+                .grpc(GrpcTuning.builder().interceptor(statuses).build())
+                .build()) {
+      alice.kv().get("a/key");
+      await("the rejected requests without and with the token")
+          .until(() -> AllConnected.of(alice.connection()) && statuses.count() >= 2);
+      long before = statuses.count();
+
+      await("two intervals of the alarm check")
+          .during(Duration.ofSeconds(11))
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> alice.kv().get("a/key").isEmpty());
+
+      assertThat(statuses.count()).isEqualTo(before);
+      assertThat(log.text()).doesNotContain("alarm");
+    }
+  }
+}
