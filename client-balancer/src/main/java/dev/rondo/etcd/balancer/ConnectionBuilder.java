@@ -157,14 +157,17 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Accepts another cluster id once most endpoints report it, or the only one does, and no member
-   * with the old id is connected. The id changes when etcd is restored from a backup as a new
-   * cluster.
+   * Accepts a new cluster ID once most members report it, or the only one does. The ID changes when
+   * etcd is restored from a backup as a new cluster. This setting also lets SRV records that name
+   * only new hosts lead to another cluster.
    *
-   * <p>By default, all endpoints have to report the new id, and they must be at least two. Until
-   * then it is refused with {@link Code#CLUSTER_ID_MISMATCH}, because an address may now belong to
-   * a different cluster. With {@link #followMembers}, only the endpoints of the latest member list
-   * count.
+   * <p>By default, all endpoints have to report the new ID, and they must lead to at least two
+   * members. Until then the ID is rejected with {@link Code#CLUSTER_ID_MISMATCH}, because an
+   * address may now belong to a different cluster.
+   *
+   * <p>With or without this setting, endpoints that have never led to the old cluster cannot
+   * outvote those that have, and a configured endpoint that still answers with the old ID prevents
+   * the switch. With {@link #followMembers}, the endpoints of the latest member list vote.
    *
    * @param allow false by default
    */

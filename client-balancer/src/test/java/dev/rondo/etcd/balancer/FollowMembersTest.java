@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.ScriptedServer;
@@ -200,6 +202,25 @@ class FollowMembersTest {
       awaitEndpoints(connection, other.endpoint());
       get(connection);
       assertThat(failures()).noneMatch(reason -> reason.contains("another cluster"));
+    }
+  }
+
+  /** Some proxies report the cluster ID only in the member list. */
+  @Test
+  void advertisedUrlsCannotChooseAnotherClusterThanThatOfTheList() {
+    belongs(other, 0xdead);
+    list(seed, CLUSTER, member(other.endpoint()));
+    try (Connection connection = builder(EVERY_SECOND).build()) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(connection.endpoints())
+                      .map(status -> status.lastFailure().map(EndpointFailure::code))
+                      .containsExactly(Optional.of(Code.CLUSTER_ID_MISMATCH), Optional.empty()));
+
+      get(connection);
+
+      assertThat(other.received(KVGrpc.getRangeMethod())).isEmpty();
     }
   }
 

@@ -11,8 +11,12 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +24,11 @@ import org.slf4j.Logger;
 
 /**
  * Admits only the members of one cluster. At first that is the cluster with the most members among
- * the endpoints. Later it changes only if all endpoints report another one, as after a restore from
- * a backup, because a single address may have been taken over by another cluster. If the connection
- * follows the member list, the endpoints in that list are enough: the others may have been retired
- * long ago.
+ * the endpoints.
+ *
+ * <p>A restore from a backup can change the cluster ID. The client switches to the new ID when no
+ * member is connected, the {@link NewClusterRules} have no objection, and a fresh attempt has shown
+ * that no configured endpoint still leads to the old cluster.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -39,15 +44,26 @@ public final class ClusterAdmission {
 
     boolean isConnected();
 
-    /** Returns whether the last attempt reached a member of this cluster and rejected it. */
-    boolean hasRefused(long clusterId);
+    /** Returns the rejection, if the last attempt reached a member of another cluster. */
+    Optional<ClusterIdMismatchException> rejection();
+
+    /** Starts an attempt to connect, and cancels the one in flight. */
+    void connect();
 
     /** Ends the backoff, if the endpoint could not be reached. */
     void retryNow();
   }
 
   /** A member that waits for the vote. */
-  private record Applicant(Endpoint endpoint, long clusterId, Consumer<@Nullable Status> verdict) {}
+  private record Applicant(
+      Endpoint endpoint, MemberReport report, Consumer<@Nullable Status> verdict) {}
+
+  /**
+   * The last step before a switch to a new cluster ID.
+   *
+   * @param untried the configured endpoints that may still lead to the old cluster
+   */
+  private record FinalCheck(long clusterId, Set<Endpoint> untried) {}
 
   private final KnownCluster cluster;
   private final ContextTimers timers;
@@ -58,6 +74,7 @@ public final class ClusterAdmission {
   private Map<Endpoint, ? extends Connector> connectors = Map.of();
   private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is under way
   private @Nullable Timer tick;
+  private @Nullable FinalCheck finalCheck; // null unless enough endpoints report a new ID
 
   /**
    * Creates an admission without endpoints.
@@ -104,19 +121,22 @@ public final class ClusterAdmission {
     if (report.clusterId() == 0) {
       verdict.accept(null);
     } else if (cluster.isChosen()) {
-      verdict.accept(admit(endpoint, report.clusterId(), isAlone));
+      verdict.accept(admit(endpoint, report, isAlone));
     } else {
       if (vote.isEmpty()) {
         startVote();
       }
       vote.add(endpoint, report);
-      applicants.add(new Applicant(endpoint, report.clusterId(), verdict));
+      applicants.add(new Applicant(endpoint, report, verdict));
       count();
     }
   }
 
   /** Handles the end of an attempt to connect, after which the endpoint has no more to report. */
   public void attemptEnded(Endpoint endpoint) {
+    if (finalCheck != null) {
+      finalCheck.untried().remove(endpoint);
+    }
     if (!vote.isEmpty()) {
       vote.stopWaitingFor(endpoint);
       timers.context().execute(this::count); // once the connector has its new state
@@ -152,88 +172,132 @@ public final class ClusterAdmission {
     List<Applicant> decided = List.copyOf(applicants);
     applicants.clear();
     for (Applicant applicant : decided) {
-      applicant.verdict().accept(verdictOfVote(applicant.clusterId()));
+      applicant.verdict().accept(verdictOfVote(applicant.endpoint(), applicant.report()));
     }
   }
 
-  private @Nullable Status verdictOfVote(long clusterId) {
+  private @Nullable Status verdictOfVote(Endpoint endpoint, MemberReport report) {
     if (!cluster.isChosen()) {
       return mismatch(
-          clusterId,
+          report,
           "and no cluster has more members among the endpoints than the others;"
               + " remove the endpoints of the wrong one");
     }
-    return clusterId == cluster.id() ? null : notOfTheOthers(clusterId);
+    if (report.clusterId() != cluster.id()) {
+      return notOfTheOthers(report);
+    }
+    cluster.addWitness(endpoint, report.memberId());
+    return null;
   }
 
-  private @Nullable Status admit(Endpoint endpoint, long clusterId, boolean isAlone) {
-    if (clusterId == cluster.id()) {
+  private @Nullable Status admit(Endpoint endpoint, MemberReport report, boolean isAlone) {
+    if (report.clusterId() == cluster.id()) {
+      finalCheck = null;
+      dropForeignWitnesses();
+      cluster.addWitness(endpoint, report.memberId());
       return null;
     }
     if (!isAlone) {
-      return mismatch(clusterId, "which is not the cluster of the members that are connected");
+      return mismatch(report, "which is not the cluster of the members that are connected");
     }
     List<? extends Connector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
     if (others.stream().anyMatch(Connector::isConnected)) {
-      return notOfTheOthers(clusterId);
+      return notOfTheOthers(report);
     }
-    if (followsFirst) {
-      log.warn(
-          "{} belongs to another cluster now, as after a restore from a backup; going on with it",
-          endpoint);
-    } else {
-      String objection = objection(endpoint, clusterId);
-      if (objection != null) {
-        return mismatch(
-            clusterId, "and no longer one of " + Long.toHexString(cluster.id()) + "; " + objection);
-      }
+    Map<Endpoint, Long> agreeing = reporting(report.clusterId());
+    agreeing.put(endpoint, report.memberId());
+    Optional<String> objection =
+        followsFirst ? Optional.empty() : objection(report.clusterId(), agreeing);
+    if (objection.isPresent()) {
+      String past =
+          cluster.witnesses().containsKey(endpoint)
+              ? "and no longer one of "
+              : "but this client uses cluster ";
+      return mismatch(report, past + Long.toHexString(cluster.id()) + "; " + objection.get());
     }
-    choose(clusterId);
+    choose(report.clusterId());
+    agreeing.forEach(cluster::addWitness);
     others.forEach(Connector::retryNow);
     return null;
   }
 
-  /** Returns why an endpoint may not change to this cluster yet; null if it may. */
-  private @Nullable String objection(Endpoint reporter, long clusterId) {
-    List<Endpoint> agreeing =
-        connectors.values().stream()
-            .filter(each -> each.endpoint().equals(reporter) || each.hasRefused(clusterId))
-            .map(Connector::endpoint)
-            .toList();
-    List<Endpoint> deciding =
-        connectors.keySet().stream().filter(each -> !cluster.isFallback(each)).toList();
-    List<Endpoint> missing = deciding.stream().filter(each -> !agreeing.contains(each)).toList();
-    if (allowsNewCluster) {
-      return 2 * missing.size() < deciding.size()
-          ? null
-          : "it is accepted once most endpoints report it; still missing: " + missing;
+  /**
+   * Called when the cluster has just responded. An advertised URL that leads elsewhere at the same
+   * time has been taken over, so it cannot confirm a restore later.
+   */
+  private void dropForeignWitnesses() {
+    for (Connector connector : connectors.values()) {
+      if (connector.rejection().isPresent()
+          && !cluster.origins().configured().contains(connector.endpoint())) {
+        cluster.removeWitness(connector.endpoint());
+      }
     }
-    if (!missing.isEmpty()) {
-      return "it is accepted once all endpoints report it; still missing: " + missing;
-    }
-    return agreeing.size() > 1 ? null : "allowNewCluster lets a single endpoint change its cluster";
   }
 
-  private static Status notOfTheOthers(long clusterId) {
-    return mismatch(clusterId, "which is not the cluster of the other endpoints");
+  /** Returns the endpoints whose last attempt reached this cluster, each with its member. */
+  private Map<Endpoint, Long> reporting(long clusterId) {
+    Map<Endpoint, Long> members = new LinkedHashMap<>();
+    for (Connector connector : connectors.values()) {
+      connector
+          .rejection()
+          .filter(rejection -> rejection.clusterId() == clusterId)
+          .ifPresent(rejection -> members.put(connector.endpoint(), rejection.memberId()));
+    }
+    return members;
   }
 
-  private static Status mismatch(long clusterId, String why) {
+  /** Returns why the client must not switch to this cluster yet, and starts the final check. */
+  private Optional<String> objection(long clusterId, Map<Endpoint, Long> agreeing) {
+    EndpointOrigins origins = cluster.origins();
+    Optional<String> objection =
+        new NewClusterRules(origins, cluster.witnesses(), agreeing, allowsNewCluster).objection();
+    if (objection.isPresent()) {
+      finalCheck = null;
+      return objection;
+    }
+    List<Endpoint> undecided =
+        origins.configured().stream().filter(each -> !agreeing.containsKey(each)).toList();
+    if (finalCheck == null || finalCheck.clusterId() != clusterId) {
+      finalCheck = new FinalCheck(clusterId, new HashSet<>(undecided));
+      tryAgain(undecided);
+    }
+    List<Endpoint> untried = undecided.stream().filter(finalCheck.untried()::contains).toList();
+    return untried.isEmpty()
+        ? Optional.empty()
+        : Optional.of("the client first checks whether the old cluster answers at " + untried);
+  }
+
+  /**
+   * An earlier attempt may have failed only because the client's own network was down. An endpoint
+   * without a connector is a fallback, which the discovery adds while nothing is connected.
+   */
+  private void tryAgain(List<Endpoint> endpoints) {
+    endpoints.stream().map(connectors::get).filter(Objects::nonNull).forEach(Connector::connect);
+  }
+
+  private static Status notOfTheOthers(MemberReport report) {
+    return mismatch(report, "which is not the cluster of the other endpoints");
+  }
+
+  private static Status mismatch(MemberReport report, String why) {
     return Status.FAILED_PRECONDITION
         .withDescription(Code.CLUSTER_ID_MISMATCH.text())
-        .withCause(new ClusterIdMismatchException(clusterId, why));
+        .withCause(new ClusterIdMismatchException(report, why));
   }
 
   private void choose(long clusterId) {
     endVote();
+    finalCheck = null;
     long before = cluster.id();
     cluster.choose(clusterId);
     if (before != 0 && before != clusterId) {
-      log.info(
-          "the endpoints belong to cluster {} now, no longer to {}",
-          Long.toHexString(clusterId),
-          Long.toHexString(before));
+      log.warn(
+          "the endpoint list belongs to another cluster now, and the client has switched from"
+              + " cluster {} to {}. Unless you have restored a backup or replaced the endpoints,"
+              + " check where they lead",
+          Long.toHexString(before),
+          Long.toHexString(clusterId));
       onChange.accept(new ClusterChanged(before, clusterId));
     }
   }

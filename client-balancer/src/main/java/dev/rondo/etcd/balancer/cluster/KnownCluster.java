@@ -6,17 +6,24 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * All that a connection knows about its cluster: the ID, the term and the leader, and how far the
- * store has come. It outlives gRPC's channels and their balancers. Thread-safe.
+ * All that a connection knows about its cluster: the ID, the endpoints that have led to it, the
+ * term and the leader, the alarms, and how far the store has come. It outlives gRPC's channels and
+ * their balancers. Thread-safe.
  */
 public final class KnownCluster {
   /** The versions that may panic when a transaction that only reads is cancelled. */
   private static final Pattern FRAGILE_VERSION = Pattern.compile("3\\.5\\.[0-6](\\D.*)?");
+
+  /** Limits the memory for endpoints that DNS or the member list has replaced over the years. */
+  private static final int MAX_WITNESSES = 1_000;
 
   private final RestoreDetector store = new RestoreDetector();
   private volatile LeaderTracker leader = new LeaderTracker();
@@ -28,8 +35,9 @@ public final class KnownCluster {
   private long id;
   private boolean isChosen;
   private boolean wasReached;
-  private Set<Endpoint> endpoints = Set.of();
-  private Set<Endpoint> memberEndpoints = Set.of();
+  private List<Endpoint> endpoints = List.of();
+  private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
+  private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
 
   /** Returns the detector that sees the headers of all responses. */
   public RestoreDetector store() {
@@ -59,19 +67,34 @@ public final class KnownCluster {
   public synchronized void listed(long clusterId) {
     if (id == 0) {
       id = clusterId;
+      isChosen = clusterId != 0; // or the advertised URLs would choose the cluster
     }
   }
 
-  /**
-   * Sets the endpoints from the latest member list; none if the connection does not follow that.
-   */
-  public synchronized void setMemberEndpoints(List<Endpoint> listed) {
-    memberEndpoints = Set.copyOf(listed);
+  /** Sets what DNS and the member list have supplied, or null once the discovery has stopped. */
+  public synchronized void setDiscovered(@Nullable EndpointOrigins origins) {
+    discovered = origins;
   }
 
-  /** Returns whether the endpoint is in use only because no listed member is connected. */
-  synchronized boolean isFallback(Endpoint endpoint) {
-    return !memberEndpoints.isEmpty() && !memberEndpoints.contains(endpoint);
+  synchronized EndpointOrigins origins() {
+    return discovered != null ? discovered : new EndpointOrigins(endpoints, List.of(), false);
+  }
+
+  /** Returns the endpoints that have led to this cluster, with the member that each has reached. */
+  synchronized Map<Endpoint, Long> witnesses() {
+    return Map.copyOf(witnesses);
+  }
+
+  synchronized void addWitness(Endpoint endpoint, long memberId) {
+    witnesses.remove(endpoint);
+    witnesses.put(endpoint, memberId);
+    if (witnesses.size() > MAX_WITNESSES) {
+      witnesses.remove(witnesses.keySet().iterator().next());
+    }
+  }
+
+  synchronized void removeWitness(Endpoint endpoint) {
+    witnesses.remove(endpoint);
   }
 
   /** Returns the alarms that the members have last reported. */
@@ -118,16 +141,23 @@ public final class KnownCluster {
   }
 
   synchronized void choose(long clusterId) {
+    if (clusterId != id) {
+      witnesses.clear();
+      alarms = List.of();
+    }
     id = clusterId;
     isChosen = true;
   }
 
-  /** Handles a new endpoint list. One with none of the old endpoints may be of any cluster. */
+  /**
+   * Handles a new endpoint list. An application that replaces all its endpoints may choose any
+   * cluster. DNS and the member list do not have that right.
+   */
   synchronized void endpointsChanged(Set<Endpoint> changed) {
-    if (Collections.disjoint(endpoints, changed)) {
+    if (discovered == null && Collections.disjoint(endpoints, changed)) {
       isChosen = false;
     }
-    endpoints = Set.copyOf(changed);
+    endpoints = List.copyOf(changed);
     fragile.removeIf(member -> !changed.contains(member.endpoint()));
     areReadTxnsSafe = wasReached && fragile.isEmpty();
   }

@@ -121,14 +121,15 @@ public final class EndpointConnector
   }
 
   @Override
-  public boolean hasRefused(long clusterId) {
+  public Optional<ClusterIdMismatchException> rejection() {
     return !isConnected()
-        && lastFailure != null
-        && lastFailure.status().getCause() instanceof ClusterIdMismatchException other
-        && other.clusterId() == clusterId;
+            && lastFailure != null
+            && lastFailure.status().getCause() instanceof ClusterIdMismatchException mismatch
+        ? Optional.of(mismatch)
+        : Optional.empty();
   }
 
-  /** Starts an attempt to connect, and cancels the one in flight. */
+  @Override
   public void connect() {
     replace(() -> {});
   }

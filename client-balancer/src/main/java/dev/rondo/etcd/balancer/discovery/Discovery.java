@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.discovery;
 
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
+import dev.rondo.etcd.balancer.cluster.EndpointOrigins;
 import dev.rondo.etcd.balancer.dns.DnsClient;
 import dev.rondo.etcd.balancer.dns.DnsException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
@@ -49,6 +50,7 @@ public final class Discovery {
   private final Consumer<ConnectionEvent> events;
   private final List<PeriodicRefresh> refreshes = new ArrayList<>();
 
+  private final boolean usesDns;
   private final ActiveEndpointGroups groups;
   private final Map<String, String> failures = new HashMap<>(); // by source, since its last success
   private List<Endpoint> members = List.of();
@@ -85,6 +87,7 @@ public final class Discovery {
     this.seeds = List.of(source.fixed());
     groups.groups(seeds, scheduler.nanoTime());
     EndpointSource.Srv srv = source.srv();
+    this.usesDns = srv != null;
     this.dnsFailure = srv == null ? "" : srv.service() + " is still being looked up";
     if (srv != null) {
       SrvLookup lookup = new SrvLookup(srv, source.scheme(), dns, scheduler.random().nextLong());
@@ -122,7 +125,7 @@ public final class Discovery {
    * that a list that the user sets afterwards is not replaced.
    */
   public synchronized void stop() {
-    setMemberEndpoints(List.of());
+    channel.cluster().setDiscovered(null);
     isStopped = true;
     Timer.stop(timer);
     pendingMemberList.cancel(false);
@@ -207,7 +210,6 @@ public final class Discovery {
     if (answer != null) {
       failures.remove(MEMBER_LIST);
       members = answer;
-      setMemberEndpoints(answer);
       updateEndpoints();
       return;
     }
@@ -231,6 +233,7 @@ public final class Discovery {
   }
 
   private void updateEndpoints() {
+    publishOrigins();
     List<List<Endpoint>> all = new ArrayList<>();
     all.add(members);
     all.addAll(seeds);
@@ -246,9 +249,10 @@ public final class Discovery {
     }
   }
 
-  private synchronized void setMemberEndpoints(List<Endpoint> listed) {
+  private synchronized void publishOrigins() {
     if (!isStopped) {
-      channel.cluster().setMemberEndpoints(listed);
+      List<Endpoint> configured = seeds.stream().flatMap(List::stream).distinct().toList();
+      channel.cluster().setDiscovered(new EndpointOrigins(configured, members, usesDns));
     }
   }
 

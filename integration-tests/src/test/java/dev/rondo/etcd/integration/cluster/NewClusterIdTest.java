@@ -128,6 +128,23 @@ class NewClusterIdTest {
 
   @Test
   @FullRun.Scenarios
+  void aClientThatStartedWithoutAQuorumFollowsTheRestore() {
+    try (EtcdCluster cluster = backend.cluster().members(3).start()) {
+      cluster.etcdctl("put", "key", "old");
+      Path backup = cluster.backUp(folder.resolve("backup.db"));
+      cluster.members().subList(1, 3).forEach(EtcdMember::kill);
+      try (Etcd client = client(cluster).build()) {
+        client.awaitReady(PATIENCE);
+
+        cluster.restoreWithNewIds(backup);
+
+        awaitValueOfBackup(client);
+      }
+    }
+  }
+
+  @Test
+  @FullRun.Scenarios
   void aMajorityIsFollowedWhereThatIsAllowed() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Etcd client = client(cluster).allowNewCluster(true).build()) {

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Connected;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
@@ -168,6 +169,46 @@ class OtherClusterTest {
     }
   }
 
+  @ParameterizedTest(name = "allowNewCluster({0})")
+  @ValueSource(booleans = {false, true})
+  void advertisedUrlsOfAnotherClusterAreNotUsedWhileTheConfiguredEndpointIsDown(
+      boolean allowsNewCluster) {
+    try (TcpProxy tunnel = proxyTo(other.member(0));
+        TcpProxy foreign = proxyTo(member);
+        TcpProxy alsoForeign = proxyTo(member);
+        Etcd client =
+            Etcd.builder()
+                .endpoints(tunnel.authority())
+                .followMembers(
+                    MemberSync.builder()
+                        .mapping(
+                            url ->
+                                Optional.of(url.equals(odd.endpoint()) ? foreign : alsoForeign)
+                                    .map(proxy -> "http://" + proxy.authority()))
+                        .build())
+                .allowNewCluster(allowsNewCluster)
+                .listener(events::add)
+                .build()) {
+      await("the rejection of both advertised URLs")
+          .until(() -> events.stream().filter(Disconnected.class::isInstance).count() == 2);
+
+      tunnel.refuse();
+      await().until(() -> client.connection().outageReason().isPresent() || hasSwitched());
+      var write = client.kv().async().with(call -> call.timeout(PATIENCE)).put("key", "value");
+      long before = foreign.accepted();
+      await("more attempts at the foreign endpoints")
+          .until(() -> write.isDone() || foreign.accepted() >= before + 4);
+      tunnel.heal();
+
+      assertThat(write.join().header().clusterId()).isEqualTo(clusterId(odd));
+      assertThat(hasSwitched()).isFalse();
+    }
+  }
+
+  private boolean hasSwitched() {
+    return events.stream().anyMatch(ConnectionEvent.ClusterChanged.class::isInstance);
+  }
+
   private static TcpProxy proxyTo(EtcdMember member) {
     URI url = URI.create(member.endpoint());
     return TcpProxy.to(url.getHost(), url.getPort());
@@ -212,6 +253,10 @@ class OtherClusterTest {
 
       assertThat(served(client)).containsExactly(clusterId(odd));
       await().until(() -> AllConnected.of(client.connection()));
+      assertThat(log.text().lines().filter(line -> line.contains("the client has switched")))
+          .singleElement()
+          .asString()
+          .contains("WARN", Long.toHexString(clusterId(member)), Long.toHexString(clusterId(odd)));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.seeds;
 
 import dev.rondo.etcd.seeds.batch.Bursts;
+import dev.rondo.etcd.seeds.identity.MisroutedRun;
 import dev.rondo.etcd.seeds.kv.ExpiringWrites;
 import dev.rondo.etcd.seeds.kv.Registers;
 import dev.rondo.etcd.seeds.kv.SteadyPuts;
@@ -90,12 +91,14 @@ final class SeededRun {
     return context;
   }
 
-  /** Runs a seed, and then its routine event on a cluster of its own. */
+  /** Runs a seed, and then its routine event and its misrouting on clusters of their own. */
   static void runAll(long seed) {
     SeededRun run = new SeededRun(seed);
     run.run();
     EventLoop own = new EventLoop(seed);
     run.traced(own, () -> RoutineRun.run(seed, own));
+    EventLoop misrouted = new EventLoop(seed);
+    run.traced(misrouted, () -> MisroutedRun.run(seed, misrouted));
   }
 
   private void traced(EventLoop events, Runnable life) {

@@ -68,7 +68,24 @@ public final class SimulatedProcess {
 
   /** Builds a connection of this process to all members, or a client that owns one. */
   public <T> T connect(ConnectionBuilder<T> builder) {
-    return builder.endpoints(front.endpoints()).environment(new Surroundings()).build();
+    return connect(builder, front.endpoints());
+  }
+
+  /** As {@link #connect(ConnectionBuilder)}, with these endpoints. */
+  public <T> T connect(ConnectionBuilder<T> builder, List<String> endpoints) {
+    return builder.endpoints(endpoints).environment(new Surroundings()).build();
+  }
+
+  /**
+   * Has an endpoint lead to this member, as a DNS entry or a tunnel can. The member may belong to
+   * any cluster.
+   *
+   * @return the new link behind the endpoint
+   */
+  public NetworkLink route(String endpoint, SimulatedMember member) {
+    NetworkLink link = new NetworkLink(loop, name, this::isPaused, order, tracers, member);
+    front.route(endpoint, link);
+    return link;
   }
 
   /** Runs code of the application after this time. It may block, and waits during a pause. */

@@ -9,7 +9,9 @@ import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ public final class SimulatedFront {
   private final Lane lane;
   private final Addressing kind;
   private final List<NetworkLink> links;
+  private final Map<SocketAddress, NetworkLink> routes = new HashMap<>();
   private List<NetworkLink> offered;
   private List<SocketAddress> deadAddresses = List.of();
   private int maxConnections = Integer.MAX_VALUE;
@@ -80,6 +83,17 @@ public final class SimulatedFront {
                         : link.member.endpoint())
             .toList()
         : List.of(ENDPOINT);
+  }
+
+  /**
+   * Has new connections to an endpoint use this link, which may lead to another cluster. Breaks the
+   * connections of the link that the endpoint has used so far.
+   */
+  public void route(String endpoint, NetworkLink link) {
+    SocketAddress address = address(URI.create(endpoint).getHost());
+    loop.note(endpoint, "leads to", link.member);
+    at(address).ifPresent(NetworkLink::cut);
+    routes.put(address, link);
   }
 
   /** Gives clients the address of a replaced member, instead of that of its successor. */
@@ -163,7 +177,8 @@ public final class SimulatedFront {
   }
 
   private Optional<NetworkLink> at(SocketAddress address) {
-    return links.stream().filter(link -> address(link).equals(address)).findFirst();
+    return Optional.ofNullable(routes.get(address))
+        .or(() -> links.stream().filter(link -> address(link).equals(address)).findFirst());
   }
 
   private NetworkLink choose(List<NetworkLink> among) {

@@ -1,0 +1,89 @@
+package dev.rondo.etcd.balancer.cluster;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides whether enough endpoints report a new cluster ID for the client to switch to it.
+ *
+ * <p>A restore from a backup changes the ID at addresses that used to lead to the old cluster. Such
+ * an address is a <i>witness</i>. Any other endpoint may have led to a foreign cluster all along,
+ * so it can delay a switch, but cannot cause one.
+ *
+ * @param witnesses the endpoints that have led to the old cluster, with the member that each
+ *     reached
+ * @param agreeing the endpoints that report the new ID, with the member that each reaches
+ * @param allowsNewCluster whether a majority is enough, or a single member
+ */
+record NewClusterRules(
+    EndpointOrigins origins,
+    Map<Endpoint, Long> witnesses,
+    Map<Endpoint, Long> agreeing,
+    boolean allowsNewCluster) {
+
+  /** Returns why the client must not switch yet, or nothing if enough endpoints agree. */
+  Optional<String> objection() {
+    List<Endpoint> deciding = deciding();
+    List<Endpoint> decidingWitnesses = deciding.stream().filter(witnesses::containsKey).toList();
+    // An application that has removed all witnesses from its own list has chosen the others.
+    if (decidingWitnesses.isEmpty() && origins.isFromDns() && !allowsNewCluster) {
+      return Optional.of(
+          "none of the SRV targets has led to the old cluster;"
+              + " allowNewCluster lets DNS choose another cluster");
+    }
+    return shortfall(deciding)
+        .or(() -> decidingWitnesses.isEmpty() ? Optional.empty() : shortfall(decidingWitnesses))
+        .or(this::singleMember);
+  }
+
+  /**
+   * The member list replaces the configured endpoints, which may have been retired long ago. But
+   * the members may advertise URLs that do not lead to them from where this client runs.
+   */
+  private List<Endpoint> deciding() {
+    return origins.advertised().stream().anyMatch(witnesses::containsKey)
+        ? origins.advertised()
+        : origins.configured();
+  }
+
+  private Optional<String> shortfall(List<Endpoint> voters) {
+    List<Endpoint> inFavour = voters.stream().filter(agreeing::containsKey).toList();
+    List<Endpoint> missing = voters.stream().filter(each -> !inFavour.contains(each)).toList();
+    boolean isEnough =
+        allowsNewCluster
+            ? countMembers(inFavour, agreeing) > countMembers(missing, witnesses)
+            : missing.isEmpty();
+    return isEnough
+        ? Optional.empty()
+        : Optional.of(
+            "it is accepted once %s endpoints report it; still missing: %s"
+                .formatted(allowsNewCluster ? "most" : "all", missing));
+  }
+
+  /**
+   * A foreign cluster can take over a single address by accident. A configured endpoint counts as
+   * the second member even if it is not a witness, because a client that starts while the quorum is
+   * lost may have reached only one member before the restore.
+   */
+  private Optional<String> singleMember() {
+    List<Endpoint> trusted =
+        agreeing.keySet().stream()
+            .filter(each -> witnesses.containsKey(each) || origins.configured().contains(each))
+            .toList();
+    return allowsNewCluster || countMembers(trusted, agreeing) > 1
+        ? Optional.empty()
+        : Optional.of(
+            "only one member reports it, and only"
+                + " allowNewCluster lets a single endpoint change its cluster");
+  }
+
+  /** Counts a member with several URLs once. An endpoint whose member is unknown counts as one. */
+  private static long countMembers(Collection<Endpoint> endpoints, Map<Endpoint, Long> memberIds) {
+    List<Long> ids = endpoints.stream().map(each -> memberIds.getOrDefault(each, 0L)).toList();
+    return ids.stream().filter(id -> id == 0).count()
+        + ids.stream().filter(id -> id != 0).distinct().count();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.rondo.etcd.balancer.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The table of when a new cluster ID is accepted. A letter is an endpoint, and the digit after it
+ * is the member that the endpoint has reached.
+ */
+class NewClusterRulesTest {
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      useHeadersInDisplayName = true,
+      delimiter = '|',
+      textBlock =
+          """
+          case                                | configured | advertised | DNS   | witnesses   | agreeing | by default | if allowed
+          a restore                           | a b c      | ''         | false | a1 b2 c3    | a4 b5 c6 | true       | true
+          one member is still down            | a b c      | ''         | false | a1 b2 c3    | a4 b5    | false      | true
+          one address is taken over           | a b c      | ''         | false | a1 b2 c3    | a4       | false      | false
+          the only endpoint                   | a          | ''         | false | a1          | a4       | false      | true
+          one member was reached before       | a b c      | ''         | false | a1          | a4 b5 c6 | true       | true
+          two endpoints were always foreign   | a b c      | ''         | false | a1          | b5 c6    | false      | false
+          one member under two URLs           | a b        | ''         | false | a1 b1       | a4 b4    | false      | true
+          its two URLs against another member | a b c      | ''         | false | a1 b1 c2    | a4 b4    | false      | false
+          a dead member had two URLs          | a b c d    | ''         | false | a1 b1 c2 d3 | c5 d6    | false      | true
+          servers without member IDs          | a b        | ''         | false | a0 b0       | a0 b0    | true       | true
+          a configured endpoint was retired   | a b        | b c        | false | a1 b2 c3    | b5 c6    | true       | true
+          advertised URLs were always foreign | t          | a b c      | false | t1          | a4 b5 c6 | false      | false
+          and then the tunnel is taken over   | t          | a b c      | false | t1          | t4 a4 b5 | false      | true
+          a restore behind tunnels            | s t        | a b c      | false | s1 t2       | s4 t5    | true       | true
+          most advertised URLs are foreign    | t          | a b c      | false | t1 a1       | b5 c6    | false      | false
+          DNS names only new hosts            | d e        | ''         | true  | a1 b2       | d4 e5    | false      | true
+          DNS names the old hosts             | a b        | ''         | true  | a1 b2       | a4 b5    | true       | true
+          the application drops the old hosts | d e        | ''         | false | a1 b2       | d4 e5    | true       | true
+          """)
+  void aNewIdIsAcceptedOnlyFromEnoughEndpointsThatLedToTheOldCluster(
+      String description,
+      String configured,
+      String advertised,
+      boolean isFromDns,
+      String witnesses,
+      String agreeing,
+      boolean isAcceptedByDefault,
+      boolean isAcceptedIfAllowed) {
+    var origins = new EndpointOrigins(endpoints(configured), endpoints(advertised), isFromDns);
+
+    var byDefault = new NewClusterRules(origins, members(witnesses), members(agreeing), false);
+    var ifAllowed = new NewClusterRules(origins, members(witnesses), members(agreeing), true);
+
+    assertThat(byDefault.objection().isEmpty()).isEqualTo(isAcceptedByDefault);
+    assertThat(ifAllowed.objection().isEmpty()).isEqualTo(isAcceptedIfAllowed);
+  }
+
+  private static List<Endpoint> endpoints(String cell) {
+    return words(cell).map(NewClusterRulesTest::endpoint).toList();
+  }
+
+  private static Map<Endpoint, Long> members(String cell) {
+    return words(cell)
+        .collect(
+            Collectors.toMap(
+                NewClusterRulesTest::endpoint, word -> Long.valueOf(word.substring(1))));
+  }
+
+  private static Stream<String> words(String cell) {
+    return Stream.of(cell.split(" ", -1)).filter(word -> !word.isEmpty());
+  }
+
+  private static Endpoint endpoint(String word) {
+    return Endpoint.parse("http://" + word.charAt(0) + ".test");
+  }
+}
