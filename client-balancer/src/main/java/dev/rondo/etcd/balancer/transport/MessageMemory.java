@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.libraries.NettyFlightRecorder;
 import io.grpc.CallOptions;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyChannelBuilder;
@@ -24,6 +25,8 @@ public final class MessageMemory {
 
   private static long maxDirectMemory() {
     try {
+      NettyFlightRecorder
+          .disableIfUndeployable(); // the next line is the client's first use of Netty
       return PlatformDependent.maxDirectMemory();
     } catch (LinkageError e) { // Netty keeps this class for itself
       return HEAP; // the JVM's default
