@@ -538,6 +538,8 @@ public final class ConnectionBuilder<T> {
    * @throws EtcdException with {@link Code#INCOMPATIBLE_LIBRARY} if a class or method is missing
    */
   public T build() {
+    EndpointSource source = source();
+    EndpointSource.Srv srv = source.srv();
     var settings =
         new ConnectionSettings(
             calls,
@@ -551,10 +553,11 @@ public final class ConnectionBuilder<T> {
             userCredentials,
             proxy,
             dnsServers,
+            srv != null && source.scheme().isSecure() ? srv.domain() : null,
             userAgent,
             dropIn,
             environment);
-    return client.apply(ConnectionFactory.open(settings, source(), tls, listener, observers));
+    return client.apply(ConnectionFactory.open(settings, source, tls, listener, observers));
   }
 
   private EndpointSource source() {

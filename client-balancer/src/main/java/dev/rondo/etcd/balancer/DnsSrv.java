@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.internal.UrlText;
+import dev.rondo.etcd.balancer.credentials.SrvDomain;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.regex.Pattern;
@@ -15,9 +16,21 @@ import java.util.regex.Pattern;
  *
  * <p>The endpoints with the lowest priority value are used first. While none of them is connected,
  * those of the next priority are added; they are removed again once a better one is connected. All
- * endpoints in use get an equal share of the calls, so weights have no effect. The certificate of
- * each endpoint is verified against its own host name, unless {@link Tls.Builder#serverName} sets
- * one name for all.
+ * endpoints in use get an equal share of the calls, so weights have no effect.
+ *
+ * <p>With TLS, the certificate of a target in the domain is verified against the target's host
+ * name. For a target outside the domain, the verification depends on the trusted CAs:
+ *
+ * <ul>
+ *   <li>With the JDK's trust store, the certificate must be valid for the domain itself. Otherwise
+ *       a forged DNS response could lead the client to any host with a public certificate.
+ *   <li>With {@link Tls.Builder#trust(java.nio.file.Path...) your own CA}, the certificate is
+ *       verified against the target's host name, and the client logs one warning.
+ *   <li>With your own TLS context, the first rule applies if the JDK's trust store accepts the
+ *       target's certificate, and the second rule applies otherwise.
+ * </ul>
+ *
+ * <p>If {@link Tls.Builder#serverName} is set, all targets are verified against that name instead.
  *
  * <p>The records are looked up again when their time to live has expired, but at least 5 seconds
  * and at most an hour after the last lookup, and every 5 seconds while an endpoint is disconnected.
@@ -28,6 +41,9 @@ public final class DnsSrv {
   private static final Pattern DOMAIN =
       Pattern.compile("[\\p{Alnum}_-]{1,63}(\\.[\\p{Alnum}_-]{1,63})*");
   private static final Pattern SERVICE_NAME = Pattern.compile("[\\p{Alnum}-]{1,40}");
+
+  /** The leading labels of a record name that give the service and the protocol. */
+  private static final Pattern SERVICE_LABELS = Pattern.compile("^(_[^.]*\\.){1,2}");
 
   private final String domain;
   private final String serviceName;
@@ -64,7 +80,9 @@ public final class DnsSrv {
    * Returns a builder for SRV records that are not named as etcd's tools expect, such as those of a
    * headless service in Kubernetes.
    *
-   * @param name the whole name, such as {@code _client._tcp.etcd.default.svc.cluster.local}
+   * @param name the whole name, such as {@code _client._tcp.etcd.default.svc.cluster.local}. The
+   *     domain of the targets is the part after the service and protocol labels, which begin with
+   *     an underscore.
    * @throws IllegalArgumentException if it is no DNS name
    */
   public static Builder builderForName(String name) {
@@ -75,9 +93,11 @@ public final class DnsSrv {
     return isPlaintext ? Endpoint.Scheme.HTTP : Endpoint.Scheme.HTTPS;
   }
 
-  /** Returns the names of the records. */
+  /** Returns the names of the records, for one new connection. */
   EndpointSource.Srv source() {
-    return new EndpointSource.Srv(service(isPlaintext), service(!isPlaintext));
+    String targetDomain = isWholeName ? SERVICE_LABELS.matcher(domain).replaceFirst("") : domain;
+    return new EndpointSource.Srv(
+        service(isPlaintext), service(!isPlaintext), new SrvDomain(targetDomain));
   }
 
   private String service(boolean clear) {

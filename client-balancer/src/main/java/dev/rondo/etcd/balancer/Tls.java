@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
  * mark before it. So it may be the whole contents of another file.
  *
  * <p>The certificate of each endpoint is verified against the host in its URL, unless {@link
- * Builder#serverName} sets one name for all. A name with an underscore must be in the certificate
- * exactly, not as a wildcard, and does not work with {@link Builder#sslContext} or {@link
- * Builder#nettyContext}.
+ * Builder#serverName} sets one name for all. {@link DnsSrv} has stricter rules for SRV targets
+ * outside its domain. A name with an underscore must be in the certificate exactly, not as a
+ * wildcard, and does not work with {@link Builder#sslContext} or {@link Builder#nettyContext}.
  */
 public final class Tls {
   private static final Tls SYSTEM = builder().build();

@@ -39,6 +39,9 @@ final class AddressAttempt {
   private static final Status OTHER_CLUSTER =
       Status.UNAVAILABLE.withDescription("the connection leads to another cluster now");
 
+  private static final Status VERIFY_AGAIN =
+      Status.UNAVAILABLE.withDescription("the server has to be verified against the SRV domain");
+
   private enum Phase {
     CONNECTING,
     /** The connection is up, and the member is not admitted yet. */
@@ -54,6 +57,8 @@ final class AddressAttempt {
   private final boolean isAlone; // the connection is to be the only one of its endpoint
   private final BalancerContext context;
   private final ConnectAttempt owner;
+  private final ServerVerification verification;
+  private final NettyView netty = new NettyView();
   private final EndpointConnection connection;
   private final MonitoredConnection monitored;
   private final Duration limit;
@@ -69,8 +74,8 @@ final class AddressAttempt {
     this.owner = owner;
     this.startedAt = context.scheduler().nanoTime();
     Endpoint endpoint = pool.endpoint();
-    NettyView netty = new NettyView();
-    Subchannel subchannel = subchannel(endpoint, context.channel().dial(address), netty);
+    this.verification = new ServerVerification(context, endpoint);
+    Subchannel subchannel = subchannel(endpoint, context.channel().dial(address));
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
@@ -91,14 +96,12 @@ final class AddressAttempt {
     subchannel.start(this::onStateChange);
   }
 
-  private Subchannel subchannel(Endpoint endpoint, SocketAddress address, NettyView netty) {
+  private Subchannel subchannel(Endpoint endpoint, SocketAddress address) {
     Attributes attributes =
         netty
             .addTo(Attributes.newBuilder())
             .set(ProxyHandshake.TARGET, endpoint)
-            .set(
-                EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
-                context.channel().authority(endpoint))
+            .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, verification.authority())
             .build();
     return context
         .helper()
@@ -130,7 +133,7 @@ final class AddressAttempt {
   private void changed(ConnectivityStateInfo change) {
     switch (change.getState()) {
       case READY -> identifyMember();
-      case TRANSIENT_FAILURE -> broken(ConnectFailure.of(change.getStatus()));
+      case TRANSIENT_FAILURE -> broken(verification.explain(ConnectFailure.of(change.getStatus())));
       case IDLE -> { // the connection is closed, or the server sent GOAWAY
         if (phase != Phase.CONNECTING) {
           broken(ConnectFailure.CONNECTION_LOST);
@@ -153,7 +156,14 @@ final class AddressAttempt {
     if (phase == Phase.CONNECTING) {
       phase = Phase.IDENTIFYING;
       timeout.serverResponded();
-      probe();
+      verification.afterHandshake(netty, this::probe, this::reconnect);
+    }
+  }
+
+  private void reconnect() {
+    if (!isOver()) {
+      cancel(VERIFY_AGAIN);
+      owner.restart(this);
     }
   }
 

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.connector;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
@@ -53,12 +52,5 @@ public record ChannelContext(
   SocketAddress dial(SocketAddress address) {
     Environment simulated = settings.environment();
     return simulated == null ? address : simulated.dial((InetSocketAddress) address);
-  }
-
-  /** Returns the authority of requests to {@code endpoint}. */
-  String authority(Endpoint endpoint) {
-    DropInSettings dropIn = settings.dropIn();
-    String given = dropIn == null ? null : dropIn.authority();
-    return given == null ? credentials.get().authority(endpoint) : given;
   }
 }

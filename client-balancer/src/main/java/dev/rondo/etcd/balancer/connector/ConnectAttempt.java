@@ -181,6 +181,13 @@ final class ConnectAttempt {
     }
   }
 
+  /** Replaces a cancelled attempt with a new attempt at the same address. */
+  void restart(AddressAttempt attempt) {
+    tried.remove(attempt);
+    untried.add(attempt.address());
+    tryNext();
+  }
+
   /** Uses the connection to the first address with a usable member. */
   void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
     tried.remove(attempt);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.balancer.credentials.SrvDomain;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param user null if calls carry no token
  * @param proxy null for none
  * @param dnsServers empty for those of the operating system
+ * @param srvDomain null unless the endpoints come from SRV records and use TLS
  * @param dropIn null unless the connection takes the place of another client library
  * @param environment null unless the connection is simulated
  */
@@ -37,6 +39,7 @@ public record ConnectionSettings(
     @Nullable UserCredentials user,
     @Nullable HttpProxy proxy,
     List<InetSocketAddress> dnsServers,
+    @Nullable SrvDomain srvDomain,
     String userAgent,
     @Nullable DropInSettings dropIn,
     @Nullable Environment environment) {}

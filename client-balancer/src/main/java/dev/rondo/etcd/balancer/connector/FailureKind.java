@@ -25,6 +25,10 @@ public enum FailureKind {
   NOT_ETCD(true, "Use one of etcd's --advertise-client-urls"),
   EXPIRED(true, "Renew the certificate of the server, or correct the clock"),
   WRONG_NAME(true, "Use a host that the certificate names, or set Tls.Builder.serverName(...)"),
+  OUTSIDE_DOMAIN(
+      true,
+      "Check the SRV records. To allow targets outside the domain, set"
+          + " Tls.Builder.serverName(...), or give their CA to Tls.Builder.trust(...)"),
   UNTRUSTED(true, "Give the CA of the cluster to Tls.Builder.trust(...)"),
   CLIENT_REFUSED(true, "Give a certificate that the server trusts to Tls.Builder.identity(...)"),
   /** Any other reason, against which nothing is known to help. */
@@ -84,6 +88,10 @@ public enum FailureKind {
 
   /** Returns whether one side does not accept the certificate of the other. */
   public boolean isAboutCertificate() {
-    return this == EXPIRED || this == WRONG_NAME || this == UNTRUSTED || this == CLIENT_REFUSED;
+    return this == EXPIRED
+        || this == WRONG_NAME
+        || this == OUTSIDE_DOMAIN
+        || this == UNTRUSTED
+        || this == CLIENT_REFUSED;
   }
 }

@@ -50,6 +50,17 @@ public final class CredentialBundle {
 
   private static final Pattern ILLEGAL_NAME = Pattern.compile("Illegal given domain name");
 
+  /** Where the trusted CAs come from. Reloading does not change the source. */
+  enum TrustSource {
+    /** The JDK's trust store, which has the public CAs. */
+    JDK,
+    /** Files that the application has chosen. */
+    FILES,
+    /** A TLS context of the application, which does not reveal its CAs. */
+    CONTEXT
+  }
+
+  private final TrustSource trustSource; // has no meaning for plaintext
   private final @Nullable String authorityOverride;
   private volatile @Nullable SslContext context; // null for plaintext
   private volatile @Nullable Identity identity;
@@ -58,14 +69,16 @@ public final class CredentialBundle {
   private volatile @Nullable TrustManager trust;
   private boolean hasFallenBack; // guarded by this
 
-  private CredentialBundle(@Nullable SslContext context, @Nullable String authorityOverride) {
+  private CredentialBundle(
+      @Nullable SslContext context, TrustSource trustSource, @Nullable String authorityOverride) {
+    this.trustSource = trustSource;
     this.context = context;
     this.authorityOverride = authorityOverride;
   }
 
   /** Returns credentials for connections without TLS. */
   public static CredentialBundle plaintext() {
-    return new CredentialBundle(null, null);
+    return new CredentialBundle(null, TrustSource.JDK, null);
   }
 
   /**
@@ -80,7 +93,8 @@ public final class CredentialBundle {
    */
   public static CredentialBundle tls(
       List<X509Certificate> trusted, @Nullable Identity identity, @Nullable String fixedName) {
-    CredentialBundle bundle = new CredentialBundle(null, fixedName);
+    TrustSource source = trusted.isEmpty() ? TrustSource.JDK : TrustSource.FILES;
+    CredentialBundle bundle = new CredentialBundle(null, source, fixedName);
     bundle.reload(trusted, identity);
     return bundle;
   }
@@ -115,7 +129,7 @@ public final class CredentialBundle {
 
   /** Returns credentials with a context of Netty; see {@link #tls(SSLContext, String)}. */
   public static CredentialBundle tls(SslContext context, @Nullable String fixedName) {
-    return new CredentialBundle(context, fixedName);
+    return new CredentialBundle(context, TrustSource.CONTEXT, fixedName);
   }
 
   /**
@@ -195,6 +209,15 @@ public final class CredentialBundle {
   /** Returns the client certificate, if there is one and it is known. */
   public Optional<ClientCertificate> certificate() {
     return Optional.ofNullable(identity).map(Identity::summary);
+  }
+
+  TrustSource trustSource() {
+    return trustSource;
+  }
+
+  /** Returns whether all servers are verified against one name that the application has set. */
+  boolean hasServerName() {
+    return authorityOverride != null;
   }
 
   /** Returns whether handshakes may include a client certificate. */

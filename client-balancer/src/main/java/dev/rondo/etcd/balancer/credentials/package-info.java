@@ -5,7 +5,7 @@
  * <p>Start with {@link dev.rondo.etcd.balancer.credentials.CredentialBundle}.
  *
  * <p>{@code CertificateFile} and {@code IdentityFiles} read files as people write them; see {@code
- * docs/decisions/credentials.md}.
+ * docs/decisions/credentials.md}. {@code SrvDomain} decides how an SRV target is verified.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.credentials;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.discovery;
 
+import dev.rondo.etcd.balancer.credentials.SrvDomain;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +35,9 @@ public record EndpointSource(
    * @param service the full name of the service
    * @param otherService the service of the same cluster with TLS instead of plaintext, or the
    *     reverse
+   * @param domain is notified of each target
    */
-  public record Srv(String service, String otherService) {}
+  public record Srv(String service, String otherService, SrvDomain domain) {}
 
   /**
    * How to follow the member list.

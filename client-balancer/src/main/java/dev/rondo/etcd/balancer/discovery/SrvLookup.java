@@ -39,6 +39,7 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
    */
   SrvAnswer resolve() throws DnsException {
     List<SrvRecord> records = dns.srvRecords(srv.service());
+    records.forEach(record -> srv.domain().addTarget(record.target()));
     List<List<Endpoint>> groups = groups(records);
     if (groups.isEmpty()) {
       throw new DnsException("names no endpoint" + other());

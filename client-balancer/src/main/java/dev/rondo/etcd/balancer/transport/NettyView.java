@@ -8,7 +8,12 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +63,22 @@ public final class NettyView {
   /** Returns whether gRPC has started the connection, and no event loop has taken it yet. */
   boolean isWaitingForEventLoop() {
     return connection != null && eventLoop == null;
+  }
+
+  /** Returns the server's certificate chain after the TLS handshake; empty if it is not known. */
+  public List<X509Certificate> serverCertificates() {
+    Channel open = socket;
+    SslHandler tls = open == null ? null : open.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      return List.of();
+    }
+    try {
+      return Stream.of(tls.engine().getSession().getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (SSLPeerUnverifiedException e) {
+      return List.of();
+    }
   }
 
   /** Shows a handler what the socket reads from now on, before TLS has decrypted it. */

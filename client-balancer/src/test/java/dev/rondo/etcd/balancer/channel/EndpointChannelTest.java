@@ -68,6 +68,7 @@ class EndpointChannelTest {
                   null,
                   null,
                   List.of(),
+                  null,
                   "test",
                   null,
                   null),

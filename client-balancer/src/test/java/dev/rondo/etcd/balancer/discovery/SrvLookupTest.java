@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.credentials.SrvDomain;
 import dev.rondo.etcd.balancer.dns.DnsClient;
 import dev.rondo.etcd.balancer.dns.SrvRecord;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -17,7 +18,8 @@ class SrvLookupTest {
   @AutoClose private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
 
   private SrvLookup lookup(long seed) {
-    return new SrvLookup(new EndpointSource.Srv("a", "b"), Endpoint.Scheme.HTTPS, dns, seed);
+    return new SrvLookup(
+        new EndpointSource.Srv("a", "b", new SrvDomain("test")), Endpoint.Scheme.HTTPS, dns, seed);
   }
 
   private static SrvRecord record(int priority, String target) {

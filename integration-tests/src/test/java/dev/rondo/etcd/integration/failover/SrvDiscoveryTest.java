@@ -9,6 +9,8 @@ import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.JdkTrustStore;
+import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -110,8 +112,54 @@ class SrvDiscoveryTest {
     }
   }
 
+  @Test
+  @SuppressWarnings("try") // the trust store is only closed
+  void hostsFromTheMemberListAreVerifiedUnderTheirOwnNamesInAnyDomain() {
+    String seed = "seed.shop.test";
+    try (Certificates certificates = Certificates.withDnsNames();
+        SystemProperty trustStore = JdkTrustStore.replaceWith(certificates);
+        EtcdCluster cluster =
+            backend
+                .cluster()
+                .members(2)
+                .tls(certificates)
+                .certificate(0, certificates.dns(seed, Certificates.memberName(0)))
+                .start();
+        DnsServer dns =
+            DnsServer.start(
+                records(cluster, "", 0)
+                    .host(seed, Certificates.memberAddress(0))
+                    .service(
+                        "_etcd-client-ssl._tcp.shop.test",
+                        0,
+                        0,
+                        URI.create(cluster.member(0).endpoint()).getPort(),
+                        seed));
+        Etcd etcd =
+            Etcd.builder()
+                .discover(DnsSrv.of("shop.test"))
+                .dnsServers(dns.address())
+                .followMembers(
+                    MemberSync.builder()
+                        .interval(Duration.ofSeconds(1))
+                        .mapping(url -> Optional.of(named(cluster, url)))
+                        .build())
+                .build()) {
+      List<String> all = cluster.endpoints().stream().map(url -> named(cluster, url)).toList();
+
+      await()
+          .untilAsserted(
+              () -> assertThat(connected(etcd)).containsExactlyInAnyOrderElementsOf(all));
+    }
+  }
+
   private static String named(EtcdCluster cluster, String url) {
     int member = cluster.endpoints().indexOf(url);
-    return "http://" + Certificates.memberName(member) + ":" + URI.create(url).getPort();
+    URI advertised = URI.create(url);
+    return advertised.getScheme()
+        + "://"
+        + Certificates.memberName(member)
+        + ":"
+        + advertised.getPort();
   }
 }

@@ -10,6 +10,10 @@ import dev.rondo.etcd.jetcd.settings.BuilderSettings;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.JdkTrustStore;
+import dev.rondo.etcd.testing.Patience;
+import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -73,6 +77,39 @@ class JetcdSettingsTest {
       }
     }
     assertThat(lines()).isEmpty();
+  }
+
+  @Test
+  @SuppressWarnings("try") // the trust store is only closed
+  void anSrvTargetOutsideTheDomainNeedsAnAuthorityWithTheJdkTrustStore() throws Exception {
+    String name = "_client._tcp.etcd.test";
+    String stranger = "stranger.test";
+    try (Certificates certificates = Certificates.create();
+        SystemProperty trustStore = JdkTrustStore.replaceWith(certificates);
+        ScriptedServer server = ScriptedServer.builder().tls(certificates.dns(stranger)).start();
+        DnsServer dns =
+            DnsServer.start(
+                new DnsRecords()
+                    .host(stranger, "127.0.0.1")
+                    .service(name, 0, 0, server.port(), stranger))) {
+      ClientBuilder builder =
+          Client.builder()
+              .target("dns+srv:///" + name)
+              .user(TEXT)
+              .password(TEXT)
+              .sslContext(tls -> {});
+
+      try (Connection connection =
+          BuilderSettings.convert(builder).dnsServers(dns.address()).build()) {
+        assertThatThrownBy(() -> KvClient.over(connection).get("key"))
+            .hasMessageContaining("outside the domain etcd.test");
+      }
+      assertThat(server.calls()).isEmpty();
+      try (Connection connection =
+          BuilderSettings.convert(builder.authority(stranger)).dnsServers(dns.address()).build()) {
+        connection.awaitReady(Patience.PATIENCE);
+      }
+    }
   }
 
   @Test

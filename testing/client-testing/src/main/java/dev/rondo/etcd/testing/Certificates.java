@@ -121,6 +121,13 @@ public final class Certificates implements AutoCloseable {
     return files("dns-" + name, builder -> builder.subject("CN=" + name).addSanDnsName(name));
   }
 
+  /** Returns a certificate for two DNS names. */
+  public CertificateFiles dns(String name, String otherName) {
+    return files(
+        "dns-" + name + "-" + otherName,
+        builder -> builder.subject("CN=" + name).addSanDnsName(name).addSanDnsName(otherName));
+  }
+
   /** Returns a certificate for one IP address. */
   public CertificateFiles ip(String address) {
     return files(

@@ -1,0 +1,42 @@
+package dev.rondo.etcd.balancer.credentials;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.credentials.SrvDomain.TargetRule;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SrvDomainTest {
+  private static final CredentialBundle JDK_TRUST = CredentialBundle.tls(List.of(), null, null);
+
+  private final SrvDomain domain = new SrvDomain("shop.test");
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other.test/.shop.test", "other.test#.shop.test", "127.0.0.1", "test"})
+  void aTargetThatIsNotAHostNameInTheDomainIsVerifiedAgainstTheDomain(String target) {
+    domain.addTarget(target);
+
+    assertThat(domain.ruleFor(target, JDK_TRUST)).isEqualTo(TargetRule.VERIFY_DOMAIN);
+  }
+
+  @Test
+  void aHostThatDnsHasNotReturnedIsVerifiedUnderItsOwnName() {
+    domain.addTarget("stranger.test");
+
+    assertThat(domain.ruleFor("advertised.test", JDK_TRUST)).isEqualTo(TargetRule.NONE);
+  }
+
+  @Test
+  void aFloodOfTargetsDoesNotLetOneThrough() {
+    for (int i = 0; i < SrvDomain.MAX_TARGETS; i++) {
+      domain.addTarget("host" + i + ".test");
+    }
+
+    domain.addTarget("stranger.test");
+
+    assertThat(domain.ruleFor("stranger.test", JDK_TRUST)).isEqualTo(TargetRule.VERIFY_DOMAIN);
+    assertThat(domain.ruleFor("m0.shop.test", JDK_TRUST)).isEqualTo(TargetRule.NONE);
+  }
+}
