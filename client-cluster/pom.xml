@@ -25,6 +25,10 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-testing</artifactId>
       <scope>test</scope>

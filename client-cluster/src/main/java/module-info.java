@@ -2,6 +2,7 @@
 module dev.rondo.etcd.cluster {
   requires transitive dev.rondo.etcd.balancer;
   requires static transitive org.jspecify;
+  requires org.slf4j;
 
   exports dev.rondo.etcd.cluster;
   exports dev.rondo.etcd.cluster.auth;

@@ -6,20 +6,24 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MemberUpdateRequest;
+import dev.rondo.etcd.wire.StatusRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Lists and changes the members of the cluster without blocking. Has the operations of {@link
@@ -98,26 +102,71 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#promote}. */
   public CompletableFuture<List<Member>> promote(MemberId member) {
-    requireNonNull(member, "member");
+    checked(requireNonNull(member, "member"));
+    return afterLookup(
+        Rpcs.Cluster.PROMOTE.operation(),
+        lookup ->
+            lookup.call(
+                Rpcs.Maintenance.STATUS,
+                StatusRequest.getDefaultInstance(),
+                status -> List.of(status.getVersion())),
+        (change, versions) -> new AsyncClusterClient(change).promote(member, versions));
+  }
+
+  /** Promotes a learner in a cluster whose members are known to run these etcd versions. */
+  CompletableFuture<List<Member>> promote(MemberId member, List<String> versions) {
     return MemberChanges.call(
         calls,
         Rpcs.Cluster.PROMOTE,
         MemberPromoteRequest.newBuilder().setID(checked(member)).build(),
-        answer -> members(answer.getMembersList()));
+        answer -> {
+          LearnerBugs.warnIfUpgradeLosesPromotion(member, versions);
+          return members(answer.getMembersList());
+        });
   }
 
   /** See {@link ClusterClient#update}. */
   public CompletableFuture<List<Member>> update(MemberId member, URI... peerUrls) {
     requireNonNull(member, "member");
     requireNonNull(peerUrls, "peerUrls");
-    return MemberChanges.call(
-        calls,
-        Rpcs.Cluster.UPDATE,
+    MemberUpdateRequest request =
         MemberUpdateRequest.newBuilder()
             .setID(checked(member))
             .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
-            .build(),
-        answer -> members(answer.getMembersList()));
+            .build();
+    return afterLookup(
+        Rpcs.Cluster.UPDATE.operation(),
+        lookup -> new AsyncClusterClient(lookup).list(),
+        (change, before) ->
+            MemberChanges.call(
+                change,
+                Rpcs.Cluster.UPDATE,
+                request,
+                answer -> {
+                  List<Member> after = members(answer.getMembersList());
+                  LearnerBugs.warnIfHidden(member, before, after);
+                  return after;
+                }));
+  }
+
+  /**
+   * Makes a change after a lookup that is only needed for a warning. The lookup gets a quarter of
+   * the time, and its result counts as empty if it fails.
+   */
+  private <T> CompletableFuture<List<Member>> afterLookup(
+      String operation,
+      Function<Calls, CompletableFuture<List<T>>> lookup,
+      BiFunction<Calls, List<T>, CompletableFuture<List<Member>>> change) {
+    return calls.observe(
+        operation,
+        steps -> {
+          SharedDeadline deadline = new SharedDeadline(steps, operation);
+          return Operations.chain(
+              operation,
+              lookup.apply(steps.within(steps.settings().timeout().dividedBy(4)).background()),
+              (found, failure) ->
+                  change.apply(deadline.calls(), found == null ? List.of() : found));
+        });
   }
 
   /** See {@link ClusterClient#remove}. */
@@ -148,10 +197,6 @@ public class AsyncClusterClient {
         member.getPeerURLsList().stream().map(PeerUrlRules::parse).toList(),
         member.getClientURLsList(),
         member.getIsLearner());
-  }
-
-  Scheduler scheduler() {
-    return calls.scheduler();
   }
 
   @Override

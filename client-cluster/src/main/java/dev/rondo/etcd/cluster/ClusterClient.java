@@ -162,9 +162,17 @@ public class ClusterClient {
    *
    * <p>Fails with {@code LEARNER_NOT_READY} until the learner has caught up with the leader, with
    * {@code MEMBER_NOT_LEARNER} if the member already votes, and with {@code MEMBER_NOT_FOUND}.
+   *
+   * <p>On etcd 3.5.1 to 3.5.19, this method logs a warning, because a direct upgrade from those
+   * versions to 3.6 loses the promotion (etcd issue 19557).
    */
   public List<Member> promote(MemberId member) {
     return Blocking.await(direct.promote(member));
+  }
+
+  /** Promotes a learner in a cluster whose members are known to run these etcd versions. */
+  List<Member> promote(MemberId member, List<String> versions) {
+    return Blocking.await(direct.promote(member, versions));
   }
 
   /**
@@ -173,6 +181,10 @@ public class ClusterClient {
    *
    * <p>A learner that does not respond is not promoted, because the cluster could lose its quorum
    * with it. The client finds it by the client URLs that it advertises.
+   *
+   * <p>If the member is listed as a voter already, the call waits until the member has started. On
+   * etcd versions where {@link #update} can hide a learner, the client may also transfer the
+   * leadership to the member, to prove that the member votes.
    *
    * @param timeout the maximum time to wait; then the call fails with the reason why the last
    *     attempt was not possible, such as {@code LEARNER_NOT_READY}
@@ -184,7 +196,7 @@ public class ClusterClient {
     requireNonNull(learner, "learner");
     requireNonNull(timeout, "timeout");
     requireNonNull(listener, "listener");
-    try (var change = new MembershipChange(this, direct.scheduler(), connector, listener)) {
+    try (var change = new MembershipChange(this, calls, connector, listener)) {
       return change.promoteWhenInSync(learner, timeout);
     }
   }
@@ -201,8 +213,14 @@ public class ClusterClient {
    * });
    * }</pre>
    *
-   * <p>If this is interrupted at any point, even by a crash, another call with the same arguments
-   * goes on where it ended. For that reason, the old member may be gone already.
+   * <p>If this method is interrupted, even by a crash, another call with the same arguments resumes
+   * the replacement. For that reason, the old member may be gone already. If the new member has
+   * still not started after 5 s or half of the timeout, whichever is shorter, the resumed call
+   * repeats {@link MemberAdded}. The listener must then start the server unless it is running.
+   *
+   * <p>The old member is removed only after the new member has confirmed that it votes. If the
+   * client cannot reach the new member, or if {@link #update} may have hidden a learner, the client
+   * transfers the leadership to the new member as proof.
    *
    * <p>A step after which too few of the voting members would respond is not taken. Such a step,
    * and one that the server refuses, is tried again until the timeout. Etcd 3.4, 3.5 up to 3.5.29
@@ -214,7 +232,9 @@ public class ClusterClient {
    * @param timeout the maximum time to wait; then the call fails with the reason why the last
    *     attempt was not possible
    * @param listener is called on this thread; what it throws ends the call
-   * @throws IllegalArgumentException if the URL has another form, or is that of the old member
+   * @throws IllegalArgumentException if the URL has another form or belongs to the old member. Also
+   *     if it belongs to another voter and the number of voters is odd, unless this connection has
+   *     begun the replacement. An even number of voters counts as an interrupted replacement.
    */
   public Member replace(
       MemberId old, URI peerUrl, Duration timeout, Consumer<? super MembershipEvent> listener) {
@@ -222,7 +242,7 @@ public class ClusterClient {
     requireNonNull(peerUrl, "peerUrl");
     requireNonNull(timeout, "timeout");
     requireNonNull(listener, "listener");
-    try (var change = new MembershipChange(this, direct.scheduler(), connector, listener)) {
+    try (var change = new MembershipChange(this, calls, connector, listener)) {
       return change.replace(old, peerUrl, timeout);
     }
   }
@@ -232,6 +252,11 @@ public class ClusterClient {
    *
    * <p>Fails with {@code MEMBER_NOT_FOUND}, and with {@code PEER_URL_EXIST} if another member has
    * one of the URLs.
+   *
+   * <p>Do not update a learner on etcd 3.4, or before 3.5.31 and 3.6.12. These versions then list
+   * the learner as a voter, although it does not vote and can no longer be promoted (etcd issue
+   * 21694). This method logs a warning if that happens. Remove the learner and add it again
+   * instead.
    *
    * @param peerUrls at least one, of the form {@code http(s)://host:port}
    * @throws IllegalArgumentException if a URL has another form

@@ -5,68 +5,73 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.cluster.MembershipSteps.StepKind;
-import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the members in steps, each of which leaves a quorum of members that respond.
  *
- * <p>Each step follows from the current member list alone. So whoever comes after a crash can go
- * on, and two callers at once do no harm.
+ * <p>Each step follows from the current member list. So another call can continue after a crash,
+ * and two concurrent calls do no harm.
  */
 final class MembershipChange implements AutoCloseable {
+  private static final String PROMOTE = "member promote";
+  private static final String REMOVE = "member remove";
+  private static final String REPLACE = "member replace";
+
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** After this time without a response, a member counts as down. */
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+  /**
+   * How long a resumed replacement waits for the new server before it repeats {@link MemberAdded}.
+   * The server may be starting already, and the listener would then start it twice.
+   */
+  private static final Duration START_WAIT = Duration.ofSeconds(5);
 
   private final Scheduler scheduler;
-  private final Supplier<Connection> connector;
+  private final MembershipHistory history;
+  private final MemberConnection connection;
+  private final VoteCheck votes;
   private final Consumer<? super MembershipEvent> listener;
   private final MembershipSteps steps = new MembershipSteps(this::notify);
   private ClusterClient cluster;
-  private @Nullable Connection everyone; // null until the first member list is known
   private @Nullable EtcdException listenerFailure;
   private String lastDelay = "";
 
   /**
    * Creates a change.
    *
+   * @param calls the calls of {@code cluster}
    * @param connector opens another connection to the endpoints of the client
    */
   MembershipChange(
       ClusterClient cluster,
-      Scheduler scheduler,
+      Calls calls,
       Supplier<Connection> connector,
       Consumer<? super MembershipEvent> listener) {
     this.cluster = cluster;
-    this.scheduler = scheduler;
-    this.connector = connector;
+    this.scheduler = calls.scheduler();
+    this.history = MembershipHistory.of(calls);
+    this.connection = new MemberConnection(connector);
+    this.votes = new VoteCheck(connection, history);
     this.listener = listener;
   }
 
   Member promoteWhenInSync(MemberId id, Duration timeout) {
     return repeat(
-        "member promote",
+        PROMOTE,
         timeout,
         () -> {
           List<Member> members = membersWith(id);
@@ -80,6 +85,7 @@ final class MembershipChange implements AutoCloseable {
             promote(member, members);
             return Optional.empty();
           }
+          votes.checkResult(PROMOTE, member, members);
           return Optional.of(member);
         });
   }
@@ -92,34 +98,77 @@ final class MembershipChange implements AutoCloseable {
     if (find(members, id).isPresent()) {
       return members;
     }
-    pause("member promote");
+    pause(PROMOTE);
     return members();
   }
 
   Member replace(MemberId old, URI peerUrl, Duration timeout) {
     URI listed = PeerUrlRules.asListed(peerUrl);
-    return repeat("member replace", timeout, () -> replaceStep(old, listed));
+    long start = scheduler.nanoTime();
+    Duration startWait = Durations.min(START_WAIT, timeout.dividedBy(2));
+    return repeat(
+        REPLACE,
+        timeout,
+        () -> replaceStep(old, listed, scheduler.since(start).compareTo(startWait) >= 0));
   }
 
-  /** Takes the next step. Returns the new member if there is none left. */
-  private Optional<Member> replaceStep(MemberId old, URI peerUrl) {
+  /**
+   * Takes the next step. Returns the new member if there is none left.
+   *
+   * @param isStartOverdue whether a server that was started before this call should run by now
+   */
+  private Optional<Member> replaceStep(MemberId old, URI peerUrl, boolean isStartOverdue) {
     List<Member> members = members();
     Optional<Member> leaving = find(members, old);
-    Optional<Member> joining = find(members, peerUrl);
-    if (leaving.isPresent() && leaving.equals(joining)) {
-      throw new IllegalArgumentException(
-          "peerUrl must be that of another server than the one to be replaced, was " + peerUrl);
+    Member joining = find(members, peerUrl).orElse(null);
+    if (joining != null && leaving.isPresent()) {
+      checkIsNew(joining, leaving.get(), peerUrl, members);
     }
-    if (joining.isEmpty()) {
+    if (joining == null || joining.isLearner()) {
+      history.addReplacement(old, peerUrl);
+    }
+    if (joining == null) {
       add(peerUrl, leaving, members);
-    } else if (joining.get().isLearner()) {
-      promote(joining.get(), members);
+      return Optional.empty();
+    }
+    if (!joining.isStarted() && isStartOverdue) {
+      steps.reportOnce(StepKind.ADD, new MemberAdded(joining, members));
+    }
+    if (joining.isLearner()) {
+      promote(joining, members);
     } else if (leaving.isPresent()) {
-      remove(leaving.get(), joining, members, statuses(members));
+      handOver(leaving.get(), joining, members);
     } else {
-      return joining;
+      votes.checkResult(REPLACE, joining, members);
+      return Optional.of(joining);
     }
     return Optional.empty();
+  }
+
+  /**
+   * Rejects the peer URL of a member that was in the cluster before the replacement.
+   *
+   * <p>The member list does not show whether a voter was promoted by an interrupted call. So the
+   * number of voters decides: a removal lowers the fault tolerance only if that number is odd.
+   */
+  private void checkIsNew(Member joining, Member leaving, URI peerUrl, List<Member> members) {
+    if (joining.equals(leaving)) {
+      throw new IllegalArgumentException(
+          "peerUrl must differ from the URL of the member to be replaced, was "
+              + peerUrl
+              + ". To reuse the URL, for example after the loss of a disk, call remove first, and"
+              + " then replace");
+    }
+    long voters = members.stream().filter(MembershipChange::isVoter).count();
+    if (isVoter(joining) && voters % 2 == 1 && !history.hasReplacement(leaving.id(), peerUrl)) {
+      throw new IllegalArgumentException(
+          "peerUrl must be the URL of a new server, but "
+              + peerUrl
+              + " belongs to a voting member ("
+              + Refusals.name(joining)
+              + "), so the cluster would only lose a member. If an interrupted replacement has"
+              + " promoted that member, finish the replacement with remove");
+    }
   }
 
   private List<Member> members() {
@@ -144,38 +193,54 @@ final class MembershipChange implements AutoCloseable {
     try {
       steps.take(
           StepKind.ADD,
-          () -> cluster.addLearner(peerUrl).members(),
+          () -> addLearner(peerUrl, members),
           after -> find(after, peerUrl).map(added -> new MemberAdded(added, after)));
     } catch (EtcdException e) {
       if (e == listenerFailure || e.code() != Code.UNHEALTHY || leaving.isEmpty()) {
         throw e;
       }
-      Map<MemberId, MemberStatus> statuses = statuses(members);
-      if (statuses.containsKey(leaving.get().id())) {
+      MemberStatuses statuses = connection.statuses(members);
+      if (statuses.of(leaving.get()).isPresent()) {
         throw e;
       }
-      remove(leaving.get(), Optional.empty(), members, statuses);
+      requireQuorumWithout(leaving.get(), statuses);
+      remove(leaving.get(), members);
+    }
+  }
+
+  /** Returns the members after the change. etcd does not say which learner is in the way. */
+  private List<Member> addLearner(URI peerUrl, List<Member> members) {
+    try {
+      return cluster.addLearner(peerUrl).members();
+    } catch (EtcdException e) {
+      String learners =
+          members.stream()
+              .filter(Member::isLearner)
+              .map(learner -> Refusals.name(learner) + " (ID " + learner.id() + ")")
+              .collect(Collectors.joining(", "));
+      if (e.code() != Code.TOO_MANY_LEARNERS || learners.isEmpty()) {
+        throw e;
+      }
+      String detail = "the cluster allows no further learner; first promote or remove " + learners;
+      throw EtcdException.of(e.code(), e.outcome(), e.operation(), detail, e);
     }
   }
 
   /** Promotes a learner. The server refuses that until the learner has caught up. */
   private void promote(Member learner, List<Member> members) {
-    Map<MemberId, MemberStatus> statuses = statuses(members);
-    MemberStatus own = statuses.get(learner.id());
-    if (own == null) {
-      throw refusal(
-          Code.LEARNER_NOT_READY,
-          "member promote",
-          name(learner) + (learner.isStarted() ? " does not respond" : " has not started"));
-    }
-    long committed =
-        statuses.values().stream().mapToLong(MemberStatus::raftIndex).max().orElseThrow();
-    notify(new MembershipEvent.CatchingUp(learner, own.raftAppliedIndex(), committed));
-    requireQuorum(
-        "member promote", members, member -> isVoter(member) || member.equals(learner), statuses);
+    MemberStatuses statuses = connection.statuses(members);
+    MemberStatus own =
+        statuses.of(learner).orElseThrow(() -> Refusals.unavailable(PROMOTE, learner));
+    notify(
+        new MembershipEvent.CatchingUp(learner, own.raftAppliedIndex(), statuses.committedIndex()));
+    statuses.requireQuorum(PROMOTE, member -> isVoter(member) || member.equals(learner));
     steps.take(
         StepKind.PROMOTE,
-        () -> cluster.promote(learner.id()),
+        () -> {
+          List<Member> after = cluster.promote(learner.id(), statuses.versions());
+          history.addProvenVoter(learner.id());
+          return after;
+        },
         after ->
             find(after, learner.id())
                 .filter(MembershipChange::isVoter)
@@ -183,21 +248,26 @@ final class MembershipChange implements AutoCloseable {
   }
 
   /**
-   * Removes a member. If it is the leader, {@code successor} takes over first, so that the cluster
-   * need not wait for an election.
+   * Removes a member once its successor has proved that it votes. If the member is the leader, the
+   * successor takes over first, so that the cluster need not wait for an election.
    */
-  private void remove(
-      Member leaving,
-      Optional<Member> successor,
-      List<Member> members,
-      Map<MemberId, MemberStatus> statuses) {
-    requireQuorum(
-        "member remove", members, member -> isVoter(member) && !member.equals(leaving), statuses);
-    MemberStatus own = statuses.get(leaving.id());
-    if (own != null && own.isLeader() && successor.isPresent()) {
-      MaintenanceClient.over(connectTo(members)).moveLeader(successor.get().id());
+  private void handOver(Member leaving, Member successor, List<Member> members) {
+    MemberStatuses statuses = connection.statuses(members);
+    requireQuorumWithout(leaving, statuses);
+    boolean hasTakenOver = votes.require(REMOVE, successor, statuses);
+    if (!hasTakenOver && statuses.of(leaving).filter(MemberStatus::isLeader).isPresent()) {
+      MaintenanceClient.over(connection.including(members)).moveLeader(successor.id());
     }
-    cluster = cluster.on(connectTo(members)); // the client may have no other endpoint than this one
+    remove(leaving, members);
+  }
+
+  private static void requireQuorumWithout(Member leaving, MemberStatuses statuses) {
+    statuses.requireQuorum(REMOVE, member -> isVoter(member) && !member.equals(leaving));
+  }
+
+  private void remove(Member leaving, List<Member> members) {
+    // The client may have no other endpoint than the member that is removed.
+    cluster = cluster.on(connection.including(members));
     steps.take(
         StepKind.REMOVE,
         () -> cluster.remove(leaving.id()),
@@ -209,74 +279,6 @@ final class MembershipChange implements AutoCloseable {
 
   private static boolean isVoter(Member member) {
     return !member.isLearner();
-  }
-
-  /** Fails if too few of the members that will vote after a change respond now. */
-  private static void requireQuorum(
-      String operation,
-      List<Member> members,
-      Predicate<Member> willVote,
-      Map<MemberId, MemberStatus> statuses) {
-    List<Member> voters = members.stream().filter(willVote).toList();
-    List<Member> silent =
-        voters.stream().filter(voter -> !statuses.containsKey(voter.id())).toList();
-    int quorum = voters.size() / 2 + 1;
-    if (voters.size() - silent.size() < quorum) {
-      throw refusal(
-          Code.UNHEALTHY,
-          operation,
-          "the cluster would lose its quorum, which is "
-              + quorum
-              + " of "
-              + voters.size()
-              + " members, because there is no response from "
-              + silent.stream().map(MembershipChange::name).collect(Collectors.joining(", ")));
-    }
-  }
-
-  private static EtcdException refusal(Code code, String operation, String detail) {
-    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, null);
-  }
-
-  private static String name(Member member) {
-    return member.isStarted() ? member.name() : "the member at " + member.peerUrls().get(0);
-  }
-
-  /** Returns the status of each member that responds, at any endpoint that is known for it. */
-  private Map<MemberId, MemberStatus> statuses(List<Member> members) {
-    Connection all = connectTo(members);
-    AsyncMaintenanceClient maintenance =
-        MaintenanceClient.over(all)
-            // This thread may be the only one of the application's executor.
-            .with(call -> call.timeout(RESPONSE_TIMEOUT).executor(Runnable::run))
-            .async();
-    List<CompletableFuture<Optional<MemberStatus>>> responses =
-        all.endpoints().stream()
-            .map(each -> maintenance.status(each.endpoint()))
-            .map(call -> call.handle((status, failure) -> Optional.ofNullable(status)))
-            .toList();
-    Map<MemberId, MemberStatus> statuses = new HashMap<>();
-    for (CompletableFuture<Optional<MemberStatus>> response : responses) {
-      response.join().ifPresent(status -> statuses.put(status.header().memberId(), status));
-    }
-    return statuses;
-  }
-
-  /** Returns a connection to the endpoints of the client and those that the members advertise. */
-  private Connection connectTo(List<Member> members) {
-    if (everyone == null) {
-      everyone = connector.get();
-    }
-    List<Endpoint> known = everyone.endpoints().stream().map(EndpointStatus::endpoint).toList();
-    Stream<Endpoint> advertised =
-        members.stream().map(Member::clientUrls).flatMap(List::stream).map(Endpoint::parse);
-    everyone.replaceEndpoints(
-        Stream.concat(known.stream(), advertised)
-            .filter(endpoint -> endpoint.scheme() == known.get(0).scheme())
-            .distinct()
-            .map(Endpoint::toString)
-            .toList());
-    return everyone;
   }
 
   /** Repeats a step until it returns a result, or fails for a reason that will not pass. */
@@ -339,8 +341,6 @@ final class MembershipChange implements AutoCloseable {
 
   @Override
   public void close() {
-    if (everyone != null) {
-      everyone.close();
-    }
+    connection.close();
   }
 }

@@ -5,8 +5,9 @@ import dev.rondo.etcd.api.EtcdException;
 /**
  * A step of {@link ClusterClient#replace} or {@link ClusterClient#promoteWhenInSync}.
  *
- * <p>{@link MemberAdded} is the step after which the server of the new member can be started. Later
- * versions may add other events.
+ * <p>{@link MemberAdded} is the step after which the server of the new member can be started. A
+ * resumed replacement repeats that event if the server has not started. Later versions may add
+ * other events.
  */
 public interface MembershipEvent {
   /**

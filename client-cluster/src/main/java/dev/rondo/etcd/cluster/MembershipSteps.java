@@ -56,7 +56,13 @@ final class MembershipSteps {
   /** Reports the steps that {@code members} show, each only once. */
   void confirm(List<Member> members) {
     taken.forEach(
-        (kind, event) ->
-            event.apply(members).filter(shown -> reported.add(kind)).ifPresent(listener));
+        (kind, event) -> event.apply(members).ifPresent(shown -> reportOnce(kind, shown)));
+  }
+
+  /** Reports a step, unless this change has reported it already. */
+  void reportOnce(StepKind kind, MembershipEvent event) {
+    if (reported.add(kind)) {
+      listener.accept(event);
+    }
   }
 }

@@ -6,7 +6,8 @@
  * dev.rondo.etcd.cluster.auth}.
  *
  * <p>Internally, {@code MembershipChange} replaces a member step by step, and decides when a step
- * is refused.
+ * is refused. {@code VoteCheck} checks that the new member votes, and {@code LearnerBugs} knows
+ * which etcd versions need extra care.
  */
 @NullMarked
 package dev.rondo.etcd.cluster;

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberAddResponse;
 import dev.rondo.etcd.wire.MemberListRequest;
@@ -21,6 +22,7 @@ import dev.rondo.etcd.wire.MemberUpdateRequest;
 import dev.rondo.etcd.wire.MemberUpdateResponse;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +55,8 @@ class ClusterClientTest {
   @BeforeEach
   void replyToReads() {
     calls.reply(KVGrpc.getRangeMethod(), RangeResponse.getDefaultInstance());
+    calls.reply(ClusterGrpc.getMemberListMethod(), MemberListResponse.getDefaultInstance());
+    calls.reply(MaintenanceGrpc.getStatusMethod(), StatusResponse.getDefaultInstance());
   }
 
   @Test
@@ -177,6 +181,24 @@ class ClusterClientTest {
     read.completeExceptionally(new IllegalStateException("no permission"));
 
     assertThat(added.join().member().id()).isEqualTo(ID);
+  }
+
+  @Test
+  void promotesAndUpdatesEvenIfTheLookupsForTheirWarningsFail() {
+    var denied = new IllegalStateException("no permission");
+    calls.on(
+        MaintenanceGrpc.getStatusMethod(), (at, request) -> CompletableFuture.failedFuture(denied));
+    calls.on(
+        ClusterGrpc.getMemberListMethod(), (at, request) -> CompletableFuture.failedFuture(denied));
+    calls.reply(
+        ClusterGrpc.getMemberPromoteMethod(),
+        MemberPromoteResponse.newBuilder().addMembers(STARTED).build());
+    calls.reply(
+        ClusterGrpc.getMemberUpdateMethod(),
+        MemberUpdateResponse.newBuilder().addMembers(STARTED).build());
+
+    assertThat(cluster.promote(ID)).hasSize(1);
+    assertThat(cluster.update(ID, PEER_URL)).hasSize(1);
   }
 
   private void assertIsWrite() {

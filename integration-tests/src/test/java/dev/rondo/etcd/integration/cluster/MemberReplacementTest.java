@@ -1,5 +1,11 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.integration.cluster.Replacements.LAX;
+import static dev.rondo.etcd.integration.cluster.Replacements.connect;
+import static dev.rondo.etcd.integration.cluster.Replacements.id;
+import static dev.rondo.etcd.integration.cluster.Replacements.startServer;
+import static dev.rondo.etcd.integration.cluster.Replacements.starting;
+import static dev.rondo.etcd.integration.cluster.Replacements.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -31,7 +37,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,61 +56,14 @@ class MemberReplacementTest {
   /** How long the cluster may be without a leader when one is removed. */
   private static final Duration ELECTION = Duration.ofSeconds(2);
 
-  /** With this flag, the server refuses no change, so all refusals are those of the client. */
-  private static final String LAX = "--strict-reconfig-check=false";
-
   @Parameter EtcdBackend backend;
 
   private final List<MembershipEvent> events = new ArrayList<>();
 
-  private static Etcd connect(EtcdCluster cluster) {
-    return Etcd.builder()
-        .endpoints(
-            cluster.members().stream()
-                .filter(EtcdMember::isRunning)
-                .map(EtcdMember::endpoint)
-                .toList())
-        .build();
-  }
-
   /** Records the events, and starts the server of a member once it has been added. */
   private Consumer<MembershipEvent> operator(EtcdCluster cluster) {
-    return event -> {
-      events.add(event);
-      if (event instanceof MemberAdded added) {
-        startServer(cluster, added.member(), added.members());
-      }
-    };
-  }
-
-  private static EtcdMember startServer(EtcdCluster cluster, Member member, List<Member> members) {
-    String name = "m" + cluster.members().size();
-    String initialCluster =
-        members.stream()
-            .map(each -> (each.equals(member) ? name : each.name()) + "=" + each.peerUrls().get(0))
-            .collect(Collectors.joining(","));
-    return cluster.join(name, member.peerUrls().get(0).toString(), initialCluster);
-  }
-
-  private static MemberId id(EtcdMember member) {
-    return MemberId.of(member.id());
-  }
-
-  /** Requires a quorum: a write is committed, and a new client finds the members. */
-  private static List<Member> voters(EtcdCluster cluster) {
-    try (Etcd etcd = connect(cluster)) {
-      etcd.kv().with(call -> call.idempotent(true)).put("key", "value");
-    }
-    return members(cluster).stream().filter(member -> !member.isLearner()).toList();
-  }
-
-  /** Lists the members after all earlier changes, which etcd 3.4 does not wait for by itself. */
-  private static List<Member> members(EtcdCluster cluster) {
-    EtcdMember leader = cluster.awaitLeader();
-    leader.awaitApplied();
-    try (Etcd etcd = Etcd.builder().endpoints(leader.endpoint()).build()) {
-      return etcd.cluster().list();
-    }
+    Consumer<MembershipEvent> recording = events::add;
+    return recording.andThen(starting(cluster));
   }
 
   private List<String> steps() {
@@ -292,7 +250,6 @@ class MemberReplacementTest {
     URI peerUrl = URI.create(cluster.newPeerUrl());
 
     replaceAndDie(cluster, old, peerUrl, step);
-    startIfAdded(cluster, peerUrl);
     try (Etcd next = connect(cluster)) {
       Member joined = next.cluster().replace(old, peerUrl, LONG_WAIT, operator(cluster));
 
@@ -323,17 +280,5 @@ class MemberReplacementTest {
     } catch (Killed e) {
       // as planned
     }
-  }
-
-  /** Starts the new member if the first operator died before that. */
-  private static void startIfAdded(EtcdCluster cluster, URI peerUrl) {
-    List<Member> members = members(cluster);
-    members.stream()
-        .filter(member -> member.peerUrls().contains(peerUrl))
-        .filter(
-            member ->
-                cluster.members().stream()
-                    .noneMatch(running -> running.peerUrl().equals(peerUrl.toString())))
-        .forEach(member -> startServer(cluster, member, members));
   }
 }
