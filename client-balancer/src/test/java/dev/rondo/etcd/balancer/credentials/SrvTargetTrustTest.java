@@ -1,16 +1,21 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.credentials;
 
-import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.MisconfigurationException;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.DnsSrv;
+import dev.rondo.etcd.balancer.MemberSync;
+import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.grpc.NettySslContext;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
@@ -129,7 +134,8 @@ class SrvTargetTrustTest {
 
   private static void get(Connection connection) {
     Blocking.await(
-        Calls.over(connection).call(GET, RangeRequest.getDefaultInstance(), response -> response));
+        Calls.over(connection)
+            .call(Rpcs.Kv.GET, RangeRequest.getDefaultInstance(), response -> response));
   }
 
   private static void assertRejects(Connection connection, ScriptedServer server) {
