@@ -9,11 +9,9 @@ import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,15 +26,17 @@ final class MemberConnection implements AutoCloseable {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Supplier<Connection> connector;
-  private final Set<MemberId> reached = new HashSet<>();
+  private final MembershipHistory history;
   private @Nullable Connection connection; // null until the first member list is known
 
   /**
    * Creates an object that connects on first use.
    *
    * @param connector opens another connection to the endpoints of the client
+   * @param history records which members have responded
    */
-  MemberConnection(Supplier<Connection> connector) {
+  MemberConnection(Supplier<Connection> connector, MembershipHistory history) {
+    this.history = history;
     this.connector = connector;
   }
 
@@ -75,13 +75,8 @@ final class MemberConnection implements AutoCloseable {
       response.join().ifPresent(status -> statuses.put(status.header().memberId(), status));
     }
     statuses.keySet().retainAll(members.stream().map(Member::id).toList());
-    reached.addAll(statuses.keySet());
+    statuses.keySet().forEach(history::addReached);
     return new MemberStatuses(members, statuses);
-  }
-
-  /** Returns whether the member has ever responded to {@link #statuses}. */
-  boolean hasReached(Member member) {
-    return reached.contains(member.id());
   }
 
   @Override

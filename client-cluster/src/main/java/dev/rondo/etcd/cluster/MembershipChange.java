@@ -64,7 +64,7 @@ final class MembershipChange implements AutoCloseable {
     this.cluster = cluster;
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
-    this.connection = new MemberConnection(connector);
+    this.connection = new MemberConnection(connector, history);
     this.votes = new VoteCheck(connection, history);
     this.listener = listener;
   }

@@ -14,6 +14,7 @@ final class MembershipHistory {
   private record Replacement(MemberId old, URI peerUrl) {}
 
   private final Set<Replacement> begun = ConcurrentHashMap.newKeySet();
+  private final Set<MemberId> reached = ConcurrentHashMap.newKeySet();
   private final Set<MemberId> provenVoters = ConcurrentHashMap.newKeySet();
 
   private MembershipHistory() {}
@@ -30,6 +31,15 @@ final class MembershipHistory {
 
   boolean hasReplacement(MemberId old, URI peerUrl) {
     return begun.contains(new Replacement(old, peerUrl));
+  }
+
+  /** Records that the member has responded to this client. */
+  void addReached(MemberId member) {
+    reached.add(member);
+  }
+
+  boolean hasReached(MemberId member) {
+    return reached.contains(member);
   }
 
   /** Records that etcd has accepted the member's promotion, or that the member was the leader. */

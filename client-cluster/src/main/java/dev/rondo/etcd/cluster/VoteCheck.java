@@ -82,7 +82,7 @@ final class VoteCheck {
    */
   private boolean mayBeRunning(Member member, boolean isLeader) {
     return member.isStarted()
-        && !connection.hasReached(member)
+        && !history.hasReached(member.id())
         && (isLeader || !hasTransferTimedOut);
   }
 

@@ -183,11 +183,33 @@ class ResumedReplacementTest {
       EtcdException reason = awaitDelay(cluster, successor.name() + " does not respond", change);
 
       assertThat(reason.code()).isEqualTo(Code.LEARNER_NOT_READY);
+      assertThat(reason).as("the client has reached the member before").hasNoCause();
+      if (backend.isReal()) { // the companion can stall after a transfer to a member that is down
+        assertNewClientTriesOneTransfer(cluster, old, successor);
+      }
       assertThat(voters(cluster)).extracting(Member::id).contains(old);
       successor.restart();
       change.run(events::add);
       assertThat(voters(cluster)).hasSize(3).extracting(Member::id).doesNotContain(old);
     }
+  }
+
+  private static void assertNewClientTriesOneTransfer(
+      EtcdCluster cluster, MemberId old, EtcdMember down) {
+    List<String> reasons = new ArrayList<>();
+    try (Etcd next = connect(cluster)) {
+      interrupt(
+          cluster,
+          event ->
+              event instanceof MembershipEvent.Delayed delayed
+                  && delayed.reason().operation().equals("member remove")
+                  && reasons.add(delayed.reason().getMessage())
+                  && reasons.size() == 2,
+          replacing(next, old, peerUrl(down)));
+    }
+
+    assertThat(reasons.get(0)).contains("did not take over the leadership");
+    assertThat(reasons.get(1)).contains("does not respond").doesNotContain("leadership");
   }
 
   @Test
