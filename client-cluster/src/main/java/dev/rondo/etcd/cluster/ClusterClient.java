@@ -58,8 +58,7 @@ public class ClusterClient {
     return new ClusterClient(
         Calls.over(connection),
         () -> endpoints(connection),
-        () ->
-            connection.connectTo(endpoints(connection).stream().map(Endpoint::toString).toList()));
+        () -> MemberConnection.openBeside(connection));
   }
 
   private static List<Endpoint> endpoints(Connection connection) {

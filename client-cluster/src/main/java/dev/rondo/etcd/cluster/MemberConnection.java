@@ -1,5 +1,6 @@
 package dev.rondo.etcd.cluster;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The separate connection of one {@link MembershipChange}. It has the client's endpoints and the
  * URLs that the members advertise, so it also reaches members that the application does not use.
+ *
+ * <p>The advertised URLs may lead to another cluster from here, and would then outvote the client's
+ * endpoints. So they are added only after the connection has chosen its cluster.
  */
 final class MemberConnection implements AutoCloseable {
   /** After this time without a response, a member counts as down. */
@@ -28,6 +32,7 @@ final class MemberConnection implements AutoCloseable {
   private final Supplier<Connection> connector;
   private final MembershipHistory history;
   private @Nullable Connection connection; // null until the first member list is known
+  private boolean hasChosenCluster;
 
   /**
    * Creates an object that connects on first use.
@@ -40,10 +45,26 @@ final class MemberConnection implements AutoCloseable {
     this.connector = connector;
   }
 
+  /** Opens a connection to the endpoints of the client, except those of another cluster. */
+  static Connection openBeside(Connection client) {
+    List<EndpointStatus> all = client.endpoints();
+    List<EndpointStatus> own = all.stream().filter(each -> !isOfAnotherCluster(each)).toList();
+    return client.connectTo(
+        (own.isEmpty() ? all : own).stream().map(each -> each.endpoint().toString()).toList());
+  }
+
+  private static boolean isOfAnotherCluster(EndpointStatus status) {
+    return status.lastFailure().filter(why -> why.code() == Code.CLUSTER_ID_MISMATCH).isPresent();
+  }
+
   /** Adds the URLs that these members advertise, and returns the connection. */
   Connection including(List<Member> members) {
     if (connection == null) {
       connection = connector.get();
+    }
+    if (!hasChosenCluster) {
+      connection.awaitReady(RESPONSE_TIMEOUT);
+      hasChosenCluster = true;
     }
     List<Endpoint> known = connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
     Stream<Endpoint> advertised =

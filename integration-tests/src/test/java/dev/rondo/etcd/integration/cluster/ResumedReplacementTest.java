@@ -233,6 +233,30 @@ class ResumedReplacementTest {
 
   @Test
   @FullRun.Scenarios
+  void staysWithItsClusterIfTheAdvertisedUrlsLeadToAnotherOne() {
+    try (EtcdCluster cluster = backend.cluster().members(3).proxied().flag(LAX).start();
+        EtcdCluster foreign = backend.cluster().members(3).start();
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(cluster.member(0).directEndpoint(), cluster.member(1).directEndpoint())
+                .build()) {
+      for (int i = 0; i < 3; i++) {
+        URI target = URI.create(foreign.member(i).endpoint());
+        cluster.member(i).proxy().retarget(target.getHost(), target.getPort());
+      }
+      MemberId old = id(cluster.member(2));
+
+      replacing(etcd, old, URI.create(cluster.newPeerUrl())).run(starting(cluster));
+
+      cluster.member(0).awaitApplied();
+      cluster.member(1).awaitApplied();
+      assertThat(etcd.cluster().list()).hasSize(3).extracting(Member::id).doesNotContain(old);
+      assertThat(members(foreign)).hasSize(3);
+    }
+  }
+
+  @Test
+  @FullRun.Scenarios
   void resumesAfterThePromotionWithTlsAndALogin() {
     try (Certificates certificates = Certificates.create();
         EtcdCluster cluster = backend.cluster().members(3).tls(certificates).flag(LAX).start()) {
