@@ -73,10 +73,11 @@ public final class Campaign implements AutoCloseable {
    * then resigns. It waits for etcd as {@link Session#close} does. Called by the task itself, it
    * does not wait. Closing again only waits again.
    *
-   * <p>A task that has called {@code System.exit} counts as ended. If a task still runs after one
-   * time to live, a warning shows its stack. The wait goes on then, unless the calling thread was
-   * interrupted before this call. An interrupt during the wait ends it within half a second. The
-   * thread stays interrupted.
+   * <p>A task that has called {@code System.exit} cannot clean up, so its leadership ends as a
+   * {@linkplain HeldLock#onLoss loss}, and this waits up to two seconds for the listeners. If a
+   * task still runs after one time to live, a warning shows its stack. The wait goes on then,
+   * unless the calling thread was interrupted before this call. An interrupt during the wait ends
+   * it within half a second. The thread stays interrupted.
    */
   @Override
   public void close() {
@@ -171,11 +172,7 @@ public final class Campaign implements AutoCloseable {
     CompletableFuture<Void> term = begin(new CompletableFuture<>());
     try {
       Election.Loss loss =
-          Election.<Exception>runTask(
-              won,
-              task::run,
-              term,
-              () -> recipes.scheduler().executeBlocking(() -> endAfterExit(won)));
+          Election.<Exception>runTask(won, task::run, term, () -> endAfterExit(won));
       Election.warnIfFailed(loss, isStopped);
       if (loss != null && !isStopped) {
         won.logLoss();
@@ -194,17 +191,22 @@ public final class Campaign implements AutoCloseable {
   /** Waits for etcd only once: a session of its own takes the key with it. */
   private void resign(Leadership won) {
     if (recipes.sessions().given() == null) {
+      won.awaitLossListeners();
       var unused = won.closeAsync();
       won.key().session().close();
     } else {
-      won.close();
+      won.resign();
     }
   }
 
   /** Does what the campaign's thread cannot, because it never returns from {@code System.exit}. */
   private void endAfterExit(Leadership won) {
     isStopped = true;
+    CompletableFuture<Void> released = won.abandon();
     resign(won);
+    if (recipes.sessions().given() != null) { // otherwise the key has gone with the session
+      recipes.scheduler().closeWait().await(released, Contender.LONGEST);
+    }
     ended.complete(null);
   }
 

@@ -205,19 +205,22 @@ public final class Election {
   /** Runs the task and resigns. Returns null if the leadership has outlived the task. */
   private static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task) throws E {
-    try (leadership) {
-      return runTask(
-          leadership,
-          task,
-          new CompletableFuture<>(),
-          () -> leadership.scheduler().executeBlocking(leadership::close));
+    Runnable onExit =
+        () -> {
+          var unused = leadership.abandon();
+          leadership.resign();
+        };
+    try {
+      return runTask(leadership, task, new CompletableFuture<>(), onExit);
+    } finally {
+      leadership.resign();
     }
   }
 
   /**
    * Runs the task without resigning, and treats any end of {@code term} as a loss.
    *
-   * @param onExit resigns for a task that has called {@code System.exit}; must not block
+   * @param onExit abandons the leadership of a task that has called {@code System.exit}
    */
   static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term, Runnable onExit)
@@ -276,7 +279,8 @@ public final class Election {
     try {
       return !leadership.confirm();
     } catch (EtcdException e) {
-      return true; // nobody can tell, and the leadership ends now in any case
+      var unused = leadership.abandon(); // nobody can tell, and the leadership ends in any case
+      return true;
     }
   }
 

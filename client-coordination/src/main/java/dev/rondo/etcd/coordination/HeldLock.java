@@ -11,10 +11,6 @@ import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lock that is held until it is closed or lost. It is lost when its {@link Session} ends, by the
@@ -26,14 +22,13 @@ import org.slf4j.LoggerFactory;
  * pass the {@link #token} to other systems.
  */
 public class HeldLock implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
-
   private final Recipes recipes;
   private final QueueKey key;
   private final KvClient guarded;
   private volatile boolean isClosed;
   private volatile boolean isLossHandled;
   private volatile boolean isKeyGone; // as a call of the holder has shown
+  private volatile boolean isAbandoned;
 
   HeldLock(Recipes recipes, QueueKey key) {
     this.recipes = recipes;
@@ -83,7 +78,25 @@ public class HeldLock implements AutoCloseable {
     if (!isKeyGone && guarded.hasGuardFailed()) {
       keyGone();
     }
-    return isKeyGone || key.loss().isDone() || (!isClosed && !key.session().isAlive());
+    return isKeyGone
+        || isAbandoned
+        || key.loss().isDone()
+        || (!isClosed && !key.session().isAlive());
+  }
+
+  /**
+   * Gives up this lock although the application has not asked for that, which makes it a loss.
+   *
+   * @return completes when the key is deleted, or when {@link #close} would stop waiting for that
+   */
+  CompletableFuture<Void> abandon() {
+    if (!isHeld()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    isAbandoned = true;
+    CompletableFuture<Void> released = scheduler().closeWait().track(new CompletableFuture<>());
+    recipes.tasks().execute(() -> key.abandon(released));
+    return released;
   }
 
   /** Returns why this lock is lost, given that it is. */
@@ -91,7 +104,10 @@ public class HeldLock implements AutoCloseable {
     return key.session()
         .endReason()
         .map(reason -> "its session has ended, because " + reason)
-        .orElse("its key was deleted, or its lease revoked");
+        .orElse(
+            isAbandoned
+                ? "the client could not confirm it"
+                : "its key was deleted, or its lease revoked");
   }
 
   private void keyGone() {
@@ -135,23 +151,20 @@ public class HeldLock implements AutoCloseable {
 
   /**
    * Calls {@code listener} once, when this lock is lost, or soon if it is already, but not after it
-   * was closed. The listener runs on the connection's executor.
+   * was closed. Every end that the application has not asked for is a loss. The listener runs on
+   * the connection's executor.
+   *
+   * <p>The client waits up to two seconds for the listeners before it deletes the lock key or
+   * revokes the lease. It cannot delay an expiry, or a deletion by somebody else.
+   *
+   * <p>If the client runs a {@linkplain Election.LeaderTask leader's task}, it also calls the
+   * listeners when the task has ended first, or has called {@code System.exit}. A listener that the
+   * executor has not started one second after that runs on a thread of the client.
    */
   public Subscription onLoss(Runnable listener) {
     Objects.requireNonNull(listener, "listener");
-    AtomicReference<Runnable> registered = new AtomicReference<>(listener);
-    var unused = loss().thenRunAsync(() -> notifyLoss(registered.get()), recipes.callbacks());
-    return () -> registered.set(null);
-  }
-
-  private void notifyLoss(@Nullable Runnable listener) {
-    try {
-      if (listener != null && !isClosed) {
-        listener.run();
-      }
-    } catch (RuntimeException | Error e) {
-      FailureLog.warn(log, "the listener of a lock has thrown an exception", e);
-    }
+    isLossHandled = true;
+    return key.notifier().add(listener);
   }
 
   /** Returns a future that completes at once when this lock is lost, in the recipes' tasks. */
@@ -198,6 +211,7 @@ public class HeldLock implements AutoCloseable {
       released.complete(null);
     }
     isClosed = true;
+    key.notifier().close();
     return released.thenRun(() -> observed.end(null));
   }
 

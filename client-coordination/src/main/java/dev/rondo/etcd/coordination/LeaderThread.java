@@ -3,12 +3,17 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs a leader's task, until that ends. A task that should end and does not would
- * keep the leadership in silence, so it is followed from then on.
+ * The thread that runs a leader's task, until the task ends. A task that should end and does not
+ * would keep the leadership unnoticed, so this class monitors every task that was interrupted.
+ *
+ * <p>A task that has called {@code System.exit} never ends. The client gives up its leadership one
+ * TTL later, because the shutdown hooks may still need it, or as soon as the client has a reason to
+ * interrupt the task: a loss, or the close of its campaign.
  */
 final class LeaderThread {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
@@ -17,62 +22,87 @@ final class LeaderThread {
   private final Thread thread = Thread.currentThread();
   private final Leadership leadership;
   private final Runnable onExit;
+  private final CompletableFuture<Void> taskEnd = new CompletableFuture<>();
   private final Timer checks;
   private boolean isInterrupted; // by this object; guarded by this
   private boolean isFollowed; // guarded by this
-  private volatile boolean hasEnded;
+  private boolean hasCalledExit; // guarded by this
 
-  /** Takes the calling thread. {@code onExit} resigns if that has called {@code System.exit}. */
+  /**
+   * Takes the calling thread.
+   *
+   * @param onExit gives up the leadership after {@code System.exit}; may block
+   */
   LeaderThread(Leadership leadership, Runnable onExit) {
     this.leadership = leadership;
     this.onExit = onExit;
+    leadership.key().notifier().setTaskEnd(taskEnd);
     Duration interval = leadership.ttl().dividedBy(CHECKS_PER_TTL);
     this.checks = leadership.scheduler().every(interval, Runnable::run, this::check);
   }
 
   /** Interrupts the thread, but not after the task has ended. */
   synchronized void interrupt() {
-    if (!hasEnded) {
-      isInterrupted = true;
-      thread.interrupt();
+    if (taskEnd.isDone()) {
+      return;
+    }
+    isInterrupted = true;
+    thread.interrupt();
+    if (hasCalledExit) {
+      giveUp();
+    } else {
       follow();
     }
   }
 
-  /** Looks for an end that the application has asked for without the client. */
+  /** Looks for an interrupt or an exit that has not come from the client. */
   private void check() {
-    if (thread.isInterrupted()) {
+    if (TaskMonitor.hasCalledExit(thread)) {
+      exitFound();
+    } else if (thread.isInterrupted()) {
       follow();
-    } else if (TaskMonitor.hasCalledExit(thread)) {
-      // The shutdown hooks may still need the leadership.
-      leadership.scheduler().after(leadership.ttl(), this::giveUp);
     }
   }
 
-  private void giveUp() {
-    if (follow()) {
+  private synchronized void follow() {
+    if (!taskEnd.isDone() && !isFollowed) {
+      isFollowed = true;
+      checks.cancel(); // the monitor finds an exit too
+      var unused =
+          leadership.monitor(thread).follow(() -> !taskEnd.isDone()).thenRun(this::exitFound);
+    }
+  }
+
+  private synchronized void exitFound() {
+    hasCalledExit = true;
+    checks.cancel();
+    if (isInterrupted) {
+      giveUp();
+    } else {
+      leadership.scheduler().after(leadership.ttl(), this::hooksTimedOut);
+    }
+  }
+
+  private synchronized void hooksTimedOut() {
+    if (!taskEnd.isDone()) {
       log.warn(
           "the leader's task in {} has called System.exit {} ago, and a shutdown hook still keeps"
               + " the JVM alive. This process resigns",
           leadership.key().role().name(),
           leadership.ttl());
+      giveUp();
     }
   }
 
-  /** Returns whether this call has begun to follow the task. */
-  private synchronized boolean follow() {
-    if (hasEnded || isFollowed) {
-      return false;
+  private void giveUp() {
+    if (taskEnd.complete(null)) {
+      leadership.scheduler().executeBlocking(onExit);
     }
-    isFollowed = true;
-    checks.cancel();
-    var unused = leadership.monitor(thread).follow(() -> !hasEnded).thenRun(onExit);
-    return true;
   }
 
   /** Returns whether the thread was interrupted by this object, and takes that back. */
   synchronized boolean end() {
-    hasEnded = true;
+    taskEnd.complete(null);
     checks.cancel();
     if (isInterrupted) {
       var unused = Thread.interrupted();

@@ -43,6 +43,19 @@ public final class Leadership extends HeldLock {
     return monitor(worker).join();
   }
 
+  /** Lets the listeners finish if this leadership is lost. Precedes each close by the client. */
+  void awaitLossListeners() {
+    if (isLost()) {
+      key().notifier().awaitListeners();
+    }
+  }
+
+  /** Closes this leadership on behalf of its task. */
+  void resign() {
+    awaitLossListeners();
+    close();
+  }
+
   Duration ttl() {
     return key().session().ttl();
   }

@@ -34,7 +34,7 @@ final class QueueKey {
   private final long number;
   private final Bytes key;
   private final KeyWatches watches = new KeyWatches();
-  private final CompletableFuture<Void> loss = new CompletableFuture<>();
+  private final LossNotifier notifier;
   private volatile Revision created = Revision.NONE;
   private @Nullable Timer watchTimer;
   private boolean mayExist;
@@ -45,6 +45,7 @@ final class QueueKey {
     this.recipes = recipes;
     this.session = session;
     this.role = role;
+    this.notifier = new LossNotifier(recipes, role);
     this.number = session.nextNumber();
     this.key = role.key(session.lease(), number, recipes.holderName());
     session.add(this);
@@ -86,9 +87,13 @@ final class QueueKey {
     this.mayAppearLater = true;
   }
 
-  /** Returns a future that completes when the key is gone although nobody here has removed it. */
+  /** Returns a future that completes when the key is lost, without a release by its holder. */
   CompletableFuture<Void> loss() {
-    return loss;
+    return notifier.loss();
+  }
+
+  LossNotifier notifier() {
+    return notifier;
   }
 
   /** Returns whether the contender has left. The key may still have to be deleted. */
@@ -105,10 +110,14 @@ final class QueueKey {
     return stored.createRevision().equals(created) && stored.lease().equals(session.lease());
   }
 
-  /** The session has ended, and with it the lease of the key. */
-  void sessionEnded() {
+  /**
+   * Notifies the holder of a loss. Every end that the application has not asked for begins here.
+   *
+   * @return completes in the recipes' tasks when the key may be deleted, or its lease revoked
+   */
+  CompletableFuture<Void> lose() {
     stopWatching();
-    loss.complete(null);
+    return notifier.notifyLoss();
   }
 
   /**
@@ -233,7 +242,7 @@ final class QueueKey {
   }
 
   private void checked(@Nullable RangeResult found) {
-    if (isRemoved || loss.isDone()) {
+    if (isRemoved || loss().isDone()) {
       return;
     }
     if (found == null) {
@@ -245,8 +254,21 @@ final class QueueKey {
 
   /** Somebody else has deleted or overwritten the key. */
   void lost() {
-    if (!isRemoved && loss.complete(null)) {
-      remove();
+    if (!isRemoved && !loss().isDone()) {
+      var unused = lose().thenRun(this::remove);
+    }
+  }
+
+  /**
+   * Notifies the holder of a loss, and then deletes the key.
+   *
+   * @param wait completes as in {@link #remove(ObservedCall, CompletableFuture)}
+   */
+  void abandon(CompletableFuture<Void> wait) {
+    if (isRemoved || loss().isDone()) {
+      wait.complete(null);
+    } else {
+      var unused = lose().thenRun(() -> remove(ObservedCall.NONE, wait));
     }
   }
 }

@@ -60,6 +60,7 @@ public final class Session implements AutoCloseable {
   private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; used by tasks only
   private final AtomicReference<@Nullable String> endReason = new AtomicReference<>(); // the first
   private volatile boolean wasClosed; // by the application
+  private boolean isCleanedUp; // used by tasks only
 
   /**
    * Creates a session.
@@ -110,7 +111,7 @@ public final class Session implements AutoCloseable {
     wasClosed = true;
     endReason.compareAndSet(null, "it was closed");
     lease.close();
-    cleanUp();
+    tasks.execute(this::cleanUp);
   }
 
   /** Ends the session before its lease can expire, or because that no longer exists. */
@@ -130,7 +131,7 @@ public final class Session implements AutoCloseable {
 
   void end(String reason) {
     endReason.compareAndSet(null, reason);
-    cleanUp();
+    tasks.execute(this::cleanUp);
   }
 
   /** Returns why the session has ended; empty while it is alive. */
@@ -142,14 +143,22 @@ public final class Session implements AutoCloseable {
     return endReason.get() != null;
   }
 
+  /**
+   * Notifies the holders, and revokes the lease once they have stopped. The lease may still be
+   * alive, and other processes would wait for keys that nobody holds.
+   */
   private void cleanUp() {
-    tasks.execute(
-        () -> {
-          var unused = lease.closeAsync(); // else others would wait for keys that nobody holds
-          leftovers.stop();
-          List.copyOf(queueKeys.values()).forEach(QueueKey::sessionEnded);
-          queueKeys.clear();
-        });
+    if (isCleanedUp) {
+      return;
+    }
+    isCleanedUp = true;
+    leftovers.stop();
+    CompletableFuture<?>[] stopped =
+        List.copyOf(queueKeys.values()).stream()
+            .map(QueueKey::lose)
+            .toArray(CompletableFuture<?>[]::new);
+    queueKeys.clear();
+    var unused = CompletableFuture.allOf(stopped).thenCompose(none -> lease.closeAsync());
   }
 
   /**
@@ -162,8 +171,9 @@ public final class Session implements AutoCloseable {
       List<QueueKey> own = List.copyOf(queueKeys.values());
       endReason.compareAndSet(null, "a copy of this process uses its lease");
       lease.release();
-      own.forEach(QueueKey::sessionEnded);
-      own.forEach(QueueKey::remove);
+      for (QueueKey key : own) {
+        var unused = key.lose().thenRun(key::remove);
+      }
       cleanUp();
     }
   }
@@ -239,7 +249,7 @@ public final class Session implements AutoCloseable {
   /** Notifies {@code key} when this session ends. */
   void add(QueueKey key) {
     if (isOver()) {
-      key.sessionEnded();
+      var unused = key.lose();
     } else {
       queueKeys.put(key.number(), key);
       leftovers.start();

@@ -1,0 +1,165 @@
+package dev.rondo.etcd.coordination;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.time.CloseWait;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notifies a holder that its lock is lost, and reports when the holder has stopped. The client
+ * deletes the lock key only then, because the deletion lets the next holder start. Thread-safe.
+ */
+final class LossNotifier {
+  private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
+
+  /**
+   * Limits the wait for a holder to stop, so that a stuck listener cannot block other processes.
+   */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Recipes recipes;
+  private final QueueRole role;
+  private final CompletableFuture<Void> loss = new CompletableFuture<>();
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private final Queue<Registration> listeners = new ConcurrentLinkedQueue<>();
+  private volatile CompletableFuture<Void> taskEnd = CompletableFuture.completedFuture(null);
+  private volatile boolean isClosed;
+
+  LossNotifier(Recipes recipes, QueueRole role) {
+    this.recipes = recipes;
+    this.role = role;
+  }
+
+  /** Returns a future that completes as soon as the lock is lost, in the recipes' tasks. */
+  CompletableFuture<Void> loss() {
+    return loss;
+  }
+
+  /** Adds a listener, which runs on the application's executor. */
+  Subscription add(Runnable listener) {
+    Registration registration = new Registration(listener);
+    listeners.add(registration);
+    if (isClosed) {
+      registration.close();
+    }
+    var unused = loss.thenRunAsync(() -> registration.start(Runnable::run), recipes.callbacks());
+    return registration;
+  }
+
+  /** Makes a loss wait for the end of a leader's task, as it waits for the listeners. */
+  void setTaskEnd(CompletableFuture<Void> end) {
+    taskEnd = end;
+  }
+
+  /**
+   * Notifies the holder, unless that has happened before. To be called in the recipes' tasks.
+   *
+   * @return completes in the recipes' tasks, when the holder has stopped or its time is up
+   */
+  CompletableFuture<Void> notifyLoss() {
+    if (loss.complete(null)) {
+      CompletableFuture<Void> finished = whenFinished();
+      if (finished.isDone()) {
+        stopped.complete(null);
+      } else {
+        var unused = finished.thenRunAsync(() -> stopped.complete(null), recipes.tasks());
+        recipes
+            .scheduler()
+            .afterOrAtClose(STOP_TIMEOUT, () -> recipes.tasks().execute(this::timeOut));
+      }
+    }
+    return stopped;
+  }
+
+  private CompletableFuture<Void> whenFinished() {
+    return CompletableFuture.allOf(
+        Stream.concat(Stream.of(taskEnd), listeners.stream().map(listener -> listener.finished))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private void timeOut() {
+    if (!stopped.isDone() && !recipes.scheduler().isClosed()) {
+      log.warn(
+          "the {} at {} was lost {} s ago, but {} has not finished; another process may take over"
+              + " while this process still works",
+          role.operation(),
+          role.keys(),
+          STOP_TIMEOUT.toSeconds(),
+          taskEnd.isDone() ? "an onLoss listener" : "the leader's task");
+    }
+    stopped.complete(null);
+  }
+
+  /**
+   * Blocks until the listeners of a lost lock have finished or their time is up. The client calls
+   * this before it closes a lock by itself, because closing drops the listeners that have not
+   * started.
+   *
+   * <p>The application's executor may be waiting for the leader's task, or be stuck in {@code
+   * System.exit}. So after half of the time, the remaining listeners start on the client's threads.
+   */
+  void awaitListeners() {
+    CloseWait wait = recipes.scheduler().closeWait();
+    CompletableFuture<Void> finished = whenFinished();
+    wait.await(finished, STOP_TIMEOUT.dividedBy(2));
+    listeners.forEach(listener -> listener.start(recipes.scheduler()::executeBlocking));
+    wait.await(finished, STOP_TIMEOUT.dividedBy(2));
+  }
+
+  /** Drops the listeners that have not started, and those that are added later. */
+  void close() {
+    isClosed = true;
+    listeners.forEach(Registration::close);
+  }
+
+  private final class Registration implements Subscription {
+    private final AtomicReference<@Nullable Runnable> pending; // null once started or closed
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    Registration(Runnable listener) {
+      this.pending = new AtomicReference<>(listener);
+    }
+
+    void start(Executor executor) {
+      Runnable listener = pending.getAndSet(null);
+      if (listener != null) {
+        executor.execute(() -> run(listener));
+      }
+    }
+
+    private void run(Runnable listener) {
+      try {
+        listener.run();
+      } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
+        FailureLog.warn(log, "the listener of a lock has thrown an exception", e);
+      } finally {
+        finish();
+      }
+    }
+
+    @Override
+    public void close() {
+      if (pending.getAndSet(null) != null) {
+        finish();
+      }
+    }
+
+    private void finish() {
+      listeners.remove(this);
+      finished.complete(null);
+    }
+
+    @Override
+    public String toString() {
+      return "Subscription[lock loss, isPending=" + (pending.get() != null) + "]";
+    }
+  }
+}
