@@ -179,6 +179,9 @@ public final class Campaign implements AutoCloseable {
       }
       backoff.reset();
     } catch (InterruptedException e) {
+      if (!FailureLog.isOnlyStop(e)) {
+        FailureLog.warn(log, "the leader's task has failed after an interrupt", e);
+      }
       throw e;
     } catch (Exception | Error e) {
       FailureLog.warn(log, Election.TASK_FAILED, e);

@@ -127,8 +127,9 @@ public final class Election {
       while (!isDone) {
         isDone = serveTerm(awaitElection(value, backoff), task, backoff);
       }
-    } catch (Exception e) {
-      if (!isStop(e)) { // logged too, because on an executor nobody may ever see the exception
+    } catch (Exception | Error e) {
+      // Logged too, because on an executor nobody may ever see the exception.
+      if (!FailureLog.isOnlyStop(e)) {
         FailureLog.warn(log, "this process no longer stands for election", e);
       }
       throw e;
@@ -189,7 +190,9 @@ public final class Election {
   /** Logs what a task has thrown after a loss or a close, unless it only shows that. */
   static void warnIfFailed(@Nullable Loss loss, boolean isClosed) {
     Exception thrown = loss == null ? null : loss.thrown();
-    if (thrown != null && !isStop(thrown) && !hasCode(thrown, Code.GUARD_FAILED)) {
+    if (thrown != null
+        && !FailureLog.isOnlyStop(thrown)
+        && !FailureLog.isOnly(Code.GUARD_FAILED, thrown)) {
       String when = isClosed ? "as its campaign closes" : "after a loss; this process stands again";
       FailureLog.warn(log, "the leader's task has failed " + when, thrown);
     }
@@ -248,14 +251,6 @@ public final class Election {
         && (known.code().category() == Code.Category.RETRY_LATER
             || (known.code().category() == Code.Category.UNKNOWN
                 && known.code().outcome() == WriteOutcome.UNKNOWN));
-  }
-
-  /** Returns whether the thread was interrupted or the client closed. */
-  private static boolean isStop(Exception thrown) {
-    return thrown instanceof InterruptedException
-        || thrown.getCause() instanceof InterruptedException
-        || hasCode(thrown, Code.CANCELLED)
-        || hasCode(thrown, Code.CLOSED);
   }
 
   private static boolean hasCode(Exception thrown, Code code) {

@@ -2,27 +2,74 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
  * Logs a failure that the state of the cluster explains in one line, and any other with its stack
- * trace.
+ * trace. An exception of the application always gets its stack trace, whether it wraps an exception
+ * of the client, is the cause of one, or is suppressed by one.
  */
 final class FailureLog {
-  private static final int MAX_CAUSES = 10; // they may form a cycle
-
   private FailureLog() {}
 
   static void warn(Logger log, String message, Throwable thrown) {
-    Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
-        .filter(cause -> cause instanceof EtcdException known && isExpected(known.code()))
-        .findFirst()
-        .ifPresentOrElse(
-            cause -> log.warn("{}: {}", message, cause.toString()),
-            () -> log.warn(message, thrown));
+    Throwable failure = unwrapped(thrown);
+    if (failure instanceof EtcdException known && isExpected(known.code()) && hidesNothing(known)) {
+      log.warn("{}: {}", message, failure.toString());
+    } else {
+      log.warn(message, thrown);
+    }
+  }
+
+  /** Returns whether {@code thrown} only shows that a thread was interrupted or a client closed. */
+  static boolean isOnlyStop(Throwable thrown) {
+    Throwable failure = unwrapped(thrown);
+    return (failure instanceof InterruptedException && hidesNothing(failure))
+        || isOnly(Code.CANCELLED, thrown)
+        || isOnly(Code.CLOSED, thrown);
+  }
+
+  /** Returns whether {@code thrown} only shows that a call has failed with this code. */
+  static boolean isOnly(Code code, Throwable thrown) {
+    return unwrapped(thrown) instanceof EtcdException known
+        && known.code() == code
+        && hidesNothing(known);
+  }
+
+  /** Removes the wrapper of a future, or one around an interrupt, if the wrapper adds nothing. */
+  private static Throwable unwrapped(Throwable thrown) {
+    Throwable cause = thrown.getCause();
+    boolean isWrapper =
+        thrown instanceof CompletionException
+            || thrown instanceof ExecutionException
+            || cause instanceof InterruptedException;
+    return cause != null
+            && isWrapper
+            && cause.toString().equals(thrown.getMessage())
+            && thrown.getSuppressed().length == 0
+        ? cause
+        : thrown;
+  }
+
+  /**
+   * Returns whether no exception of the application is attached to {@code failure}. The client
+   * itself attaches earlier attempts as suppressed exceptions, and network errors as causes. But
+   * the cause of {@code CANCELLED} may come from an interceptor, and that of {@code GUARD_FAILED}
+   * from the task of {@link Election#lead}.
+   */
+  private static boolean hidesNothing(Throwable failure) {
+    if (!(failure instanceof EtcdException known)) {
+      return (failure instanceof InterruptedException || failure instanceof CancellationException)
+          && failure.getSuppressed().length == 0;
+    }
+    Throwable cause = known.getCause();
+    boolean mayWrapUserCode = known.code() == Code.CANCELLED || known.code() == Code.GUARD_FAILED;
+    return Stream.of(known.getSuppressed()).allMatch(EtcdException.class::isInstance)
+        && (cause == null || !mayWrapUserCode || hidesNothing(cause));
   }
 
   private static boolean isExpected(Code code) {

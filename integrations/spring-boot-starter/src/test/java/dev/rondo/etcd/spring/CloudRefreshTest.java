@@ -37,6 +37,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -126,6 +127,30 @@ class CloudRefreshTest {
 
       await().until(() -> shop.context().getBean(Pool.class).getStep() == 2);
       assertThat(log).contains("config/shop/pool.step").doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void logsTheExceptionOfAListenerWithItsMessageAndStackTrace(CapturedOutput log) {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class, FailingListener.class))) {
+      store.put("shop/limits.max", 5);
+
+      shop.context().getBean(Cloud.class).awaitRefreshes(1);
+      assertThat(log)
+          .contains(
+              "IllegalStateException: pool not resized", "FailingListener.changed(", "no memory");
+    }
+  }
+
+  @Test
+  void logsAFailedConversionInAListenerWithoutTheValue(CapturedOutput log) {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class, FailingListener.class))) {
+      store.put("shop/pool-size", "secret");
+
+      shop.context().getBean(Cloud.class).awaitRefreshes(1);
+      assertThat(log)
+          .contains("ConversionFailedException", "FailingListener.changed(")
+          .doesNotContain("secret");
     }
   }
 
@@ -235,6 +260,16 @@ class CloudRefreshTest {
     @ConfigurationProperties("pool")
     Pool pool() {
       return new Pool(new AtomicInteger());
+    }
+  }
+
+  static class FailingListener {
+    @Autowired Environment environment;
+
+    @EventListener(EnvironmentChangeEvent.class)
+    void changed() {
+      var unused = environment.getProperty("pool-size", Integer.class);
+      throw new IllegalStateException("pool not resized", new IOException("no memory"));
     }
   }
 

@@ -41,7 +41,10 @@ final class LastFailure {
     } else {
       String advice = // more than the refused call names
           next.code() == Code.PERMISSION_DENIED ? "; it needs the permission readwrite" : "";
-      log.warn("a {} was refused, and keeps trying{}: {}", operation, advice, next.getMessage());
+      log.warn(
+          "a %s was refused, and keeps trying%s: %s"
+              .formatted(operation, advice, next.getMessage()),
+          next.code() == Code.CANCELLED ? next.getCause() : null); // what an interceptor has thrown
     }
     failure = next;
   }

@@ -362,9 +362,9 @@ public final class WatchedKeyCache implements KeyCache {
       // The connection logs outages itself.
       if (!failure.code().isTransient() && failure.code() != Code.CLOSED) {
         log.warn(
-            "the cache of {} was refused, and keeps trying: {}",
-            namespace.addPrefix(range),
-            failure.getMessage());
+            "the cache of %s was refused, and keeps trying: %s"
+                .formatted(namespace.addPrefix(range), failure.getMessage()),
+            failure.code() == Code.CANCELLED ? failure.getCause() : null); // from an interceptor
       }
       contents.failed(failure);
     }

@@ -101,7 +101,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
       } catch (InterruptedException e) {
         LOG.debug("Interrupted while waiting for etcd", e); // by stop(), or by a listener
       } catch (RuntimeException e) { // such as of a context that is closing
-        refuse(BindFailures.describe(e));
+        refuse(e);
       }
     }
   }
@@ -167,16 +167,24 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     } catch (EtcdConfigurationException e) {
       refuse(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) { // of the application's converters
-      refuse(BindFailures.describe(e));
+      refuse(e);
     }
     return false;
   }
 
+  private void refuse(Throwable unexpected) {
+    refuse(BindFailures.describe(unexpected), BindFailures.withoutMessages(unexpected));
+  }
+
   private void refuse(String reason) {
+    refuse(reason, null);
+  }
+
+  private void refuse(String reason, @Nullable Throwable stackTrace) {
     ConfigStatus before = imported.status();
     imported.setStatus(before.with(State.REFUSED, reason));
     if (!before.reason().equals(reason) && !isClosed) {
-      LOG.warn("Keeping the last good configuration: {}", reason);
+      LOG.warn("Keeping the last good configuration: " + reason, stackTrace);
     }
   }
 
@@ -184,7 +192,9 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     imported.setStatus(
         imported.status().with(State.UNREADABLE, String.valueOf(failure.getMessage())));
     if (failure.code() != outage && !isClosed) {
-      LOG.warn("Keeping the configuration until etcd can be read: {}", failure.getMessage());
+      LOG.warn(
+          "Keeping the configuration until etcd can be read: " + failure.getMessage(),
+          failure.code() == Code.CANCELLED ? failure.getCause() : null); // from an interceptor
     }
     outage = failure.code();
   }

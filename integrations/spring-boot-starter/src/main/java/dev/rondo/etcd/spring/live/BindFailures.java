@@ -2,13 +2,20 @@ package dev.rondo.etcd.spring.live;
 
 import static java.util.stream.Collectors.joining;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.origin.Origin;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.util.PlaceholderResolutionException;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
@@ -17,6 +24,8 @@ import org.springframework.validation.ObjectError;
  * validators and constructors quote values.
  */
 public final class BindFailures {
+  private static final int MAX_CAUSES = 100; // they may form a cycle
+
   private BindFailures() {}
 
   /**
@@ -32,6 +41,36 @@ public final class BindFailures {
     Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
     return cause.getClass().getName()
         + Stream.of(cause.getStackTrace()).findFirst().map(place -> " at " + place).orElse("");
+  }
+
+  /** Returns a copy for the log, with all classes and stack traces but without the messages. */
+  public static Throwable withoutMessages(Throwable failure) {
+    return withoutMessages(failure, Collections.newSetFromMap(new IdentityHashMap<>()));
+  }
+
+  private static Throwable withoutMessages(Throwable failure, Set<Throwable> seen) {
+    var copy = new RedactedException(failure);
+    if (seen.add(failure)) { // causes may form a cycle
+      if (failure.getCause() != null) {
+        copy.initCause(withoutMessages(failure.getCause(), seen));
+      }
+      for (Throwable suppressed : failure.getSuppressed()) {
+        copy.addSuppressed(withoutMessages(suppressed, seen));
+      }
+    }
+    return copy;
+  }
+
+  /** Returns whether a binding or a conversion has failed, whose messages quote the value. */
+  static boolean quotesValue(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(
+            cause ->
+                cause instanceof BindException
+                    || cause instanceof ConversionException
+                    || cause instanceof TypeMismatchException
+                    || cause instanceof PlaceholderResolutionException);
   }
 
   private static String describeBinding(BindException failure) {
@@ -51,12 +90,23 @@ public final class BindFailures {
     }
     ConfigurationProperty last = failure.getProperty(); // of a component, if a constructor threw
     String origin = last != null && last.getName().equals(failure.getName()) ? from(last) : "";
-    return "%s%s is not a valid %s (%s)"
+    return "%s%s is not a valid %s (%s%s)"
         .formatted(
             failure.getName(),
             origin,
             failure.getTarget().getType().toClass().getSimpleName(),
-            cause.getClass().getSimpleName());
+            cause.getClass().getSimpleName(),
+            placeInApplication(cause));
+  }
+
+  /** Names the line of a constructor, setter or converter of the application that has thrown. */
+  private static String placeInApplication(Throwable cause) {
+    return Stream.of(cause.getStackTrace())
+        .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
+        .findFirst()
+        .filter(frame -> !frame.getClassName().startsWith("org.springframework."))
+        .map(frame -> " at " + frame)
+        .orElse("");
   }
 
   private static String describeViolation(ObjectError error) {
@@ -67,5 +117,15 @@ public final class BindFailures {
   private static String from(Object source) {
     Origin origin = Origin.from(source);
     return origin == null ? "" : " from " + origin;
+  }
+
+  /** Stands for an exception whose message may quote a value. */
+  private static final class RedactedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    RedactedException(Throwable original) {
+      super(original.getClass().getName());
+      setStackTrace(original.getStackTrace());
+    }
   }
 }

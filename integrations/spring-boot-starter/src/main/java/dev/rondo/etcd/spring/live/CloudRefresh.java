@@ -35,18 +35,37 @@ final class CloudRefresh implements BeanRefresh {
     }
     context
         .getBeanProvider(ConfigurationPropertiesRebinder.class)
-        .ifUnique(rebinder -> beans.forEach(bean -> survive(() -> rebinder.rebind(bean))));
+        .ifUnique(rebinder -> beans.forEach(bean -> rebind(rebinder, bean)));
     // With the context as its source, the event would make the rebinder bind all beans.
-    survive(() -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
-    survive(scope::refreshAll);
+    notifyListeners(() -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
+    notifyListeners(scope::refreshAll);
   }
 
-  private static void survive(Runnable step) {
+  private static void rebind(ConfigurationPropertiesRebinder rebinder, String bean) {
+    try {
+      rebinder.rebind(bean);
+    } catch (Throwable e) {
+      warnWithoutValues(e);
+    }
+  }
+
+  private static void notifyListeners(Runnable step) {
     try {
       step.run();
-    } catch (RuntimeException | Error e) {
-      LOG.warn("Spring Cloud could not refresh all beans: {}", BindFailures.describe(e));
+    } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
+      if (BindFailures.quotesValue(e)) {
+        warnWithoutValues(e);
+      } else {
+        LOG.warn("A listener of Spring Cloud's refresh has failed", e);
+      }
     }
+  }
+
+  private static void warnWithoutValues(Throwable failure) {
+    LOG.warn(
+        "Spring Cloud could not refresh all beans: {}",
+        BindFailures.describe(failure),
+        BindFailures.withoutMessages(failure));
   }
 
   @Override

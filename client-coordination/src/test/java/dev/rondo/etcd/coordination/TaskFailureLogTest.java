@@ -1,0 +1,138 @@
+package dev.rondo.etcd.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.coordination.Election.LeaderTask;
+import dev.rondo.etcd.simulation.ApplicationThread;
+import dev.rondo.etcd.testing.CapturedLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that the log has each exception of a leader's task or a loss listener. */
+class TaskFailureLogTest extends TwoProcesses {
+  private static final String MESSAGE = "payment 17 was sent but not recorded";
+
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+
+  /** Each has an exception of the application, with one of the client or an interrupt around it. */
+  static List<Exception> failures() {
+    return List.of(
+        new IllegalStateException(MESSAGE, failure(Code.LEASE_NOT_FOUND, null)),
+        new IOException(MESSAGE, failure(Code.UNAVAILABLE, null)),
+        new CompletionException(MESSAGE, failure(Code.GUARD_FAILED, null)),
+        new IllegalStateException(MESSAGE, new InterruptedException()),
+        failure(Code.GUARD_FAILED, new IllegalStateException(MESSAGE)),
+        failure(Code.CANCELLED, new IllegalStateException(MESSAGE)),
+        withFailedClose(failure(Code.UNAVAILABLE, null)),
+        withFailedClose(failure(Code.GUARD_FAILED, null)),
+        withFailedClose(new InterruptedException()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("failures")
+  void logsWhatATaskThrowsWhileItLeads(Exception thrown) {
+    Campaign campaign =
+        start(
+            leadership -> {
+              throw thrown;
+            });
+
+    cluster.advance(MOMENT);
+    campaign.close();
+
+    assertLoggedInFull();
+  }
+
+  @ParameterizedTest
+  @MethodSource("failures")
+  void logsWhatATaskThrowsWhenItsCampaignCloses(Exception thrown) {
+    Campaign campaign =
+        start(
+            leadership -> {
+              try {
+                Scheduler.of(connection).sleep(FOREVER);
+              } catch (InterruptedException e) {
+                throw thrown;
+              }
+            });
+    cluster.advance(MOMENT);
+
+    campaign.close();
+
+    assertLoggedInFull();
+  }
+
+  @ParameterizedTest
+  @MethodSource("failures")
+  void logsWhatALossListenerThrows(Exception thrown) {
+    first.lock("a").acquire(FOREVER).onLoss(() -> throwUnchecked(thrown));
+
+    kv.delete(KeyRange.prefix("a/"));
+    cluster.advance(TTL);
+
+    assertLoggedInFull();
+  }
+
+  @Test
+  void leadRepeatedlyLogsAnErrorAndThrowsIt() {
+    var error = new AssertionError(MESSAGE);
+    LeaderTask<RuntimeException> task =
+        leadership -> {
+          throw error;
+        };
+
+    assertThatThrownBy(() -> first.election("a").leadRepeatedly("first", task)).isSameAs(error);
+
+    assertLoggedInFull();
+  }
+
+  @Test
+  void logsAnOutageInOneLineEvenIfAFutureHasWrappedIt() {
+    Campaign campaign =
+        start(
+            leadership -> {
+              throw new CompletionException(failure(Code.UNAVAILABLE, new IOException("reset")));
+            });
+
+    cluster.advance(MOMENT);
+    campaign.close();
+
+    assertThat(log.text()).contains("the leader's task has failed").doesNotContain("\tat ");
+  }
+
+  private Campaign start(LeaderTask<?> task) {
+    return first
+        .election("a")
+        .startCampaign("first", task, ApplicationThread.executor(cluster.loop(), process));
+  }
+
+  private void assertLoggedInFull() {
+    assertThat(log.text()).contains(": " + MESSAGE, "(TaskFailureLogTest.java:");
+  }
+
+  private static EtcdException failure(Code code, @Nullable Throwable cause) {
+    return EtcdException.of(code, code.outcome(), "put", "failed", cause);
+  }
+
+  private static Exception withFailedClose(Exception first) {
+    first.addSuppressed(new IllegalStateException(MESSAGE));
+    return first;
+  }
+
+  /** Throws a checked exception without declaring it, as Kotlin does. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> void throwUnchecked(Exception thrown) throws E {
+    throw (E) thrown;
+  }
+}
