@@ -2,7 +2,9 @@ package dev.rondo.etcd.spring.integration;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import java.util.Optional;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -11,78 +13,111 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.util.CheckedRunnable;
 
 /**
- * Runs the application's code for a term, and reports what it throws.
- *
- * @param source of the events
+ * Runs the application's code for one term. It logs each exception at once, because the next
+ * callback may block or end the JVM.
  */
-record CandidateCallbacks(Candidate candidate, ApplicationEventPublisher events, Object source) {
+final class CandidateCallbacks {
   private static final Logger log = LoggerFactory.getLogger(EtcdLeaderInitiator.class);
+
+  private final Candidate candidate;
+  private final ApplicationEventPublisher events;
+  private final Object source;
+  private final LeaderTerm term;
+  private final Deque<Runnable> revocation = new ConcurrentLinkedDeque<>(); // steps not started yet
+
+  /**
+   * Creates the callbacks of a term.
+   *
+   * @param source of the events
+   */
+  CandidateCallbacks(
+      Candidate candidate, ApplicationEventPublisher events, Object source, LeaderTerm term) {
+    this.candidate = candidate;
+    this.events = events;
+    this.source = source;
+    this.term = term;
+  }
 
   /**
    * Grants the term, waits for its end, and revokes it. The first event comes before {@code
    * onGranted}, because that may block for the whole term.
    *
-   * @return the failure of a listener of the grant, or of {@code onGranted}; others are logged
+   * @return false if a listener of the grant or {@code onGranted} has thrown an exception
    */
-  Optional<RuntimeException> serve(LeaderTerm term) {
-    String role = term.getRole();
-    Optional<RuntimeException> failure =
+  boolean serve() {
+    revocation.add(this::publishRevoked);
+    boolean isGranted =
         run(
             "a listener of OnGrantedEvent",
-            () -> events.publishEvent(new OnGrantedEvent(source, term, role)));
-    if (failure.isEmpty()) {
-      failure = run("Candidate.onGranted", () -> term.serve(candidate));
-      runAndLog("Candidate.onRevoked", () -> candidate.onRevoked(term));
+            () -> events.publishEvent(new OnGrantedEvent(source, term, term.getRole())));
+    if (isGranted) {
+      revocation.addFirst(() -> run("Candidate.onRevoked", () -> candidate.onRevoked(term)));
+      isGranted = run("Candidate.onGranted", () -> term.serve(candidate));
     } else {
       term.yield(); // or it would lead although the endpoints of its role may not have started
     }
-    if (!runAndLog(
-        "a listener of OnRevokedEvent",
-        () -> events.publishEvent(new OnRevokedEvent(source, term, role)))) {
-      runAndLog("an endpoint of the role", () -> stopEndpoints(role));
+    revoke();
+    return isGranted;
+  }
+
+  /**
+   * Runs the steps of the revocation that have not started yet. If a callback has called {@code
+   * System.exit}, another thread continues here.
+   */
+  void revoke() {
+    for (Runnable step = revocation.poll(); step != null; step = revocation.poll()) {
+      step.run();
     }
-    return failure;
+  }
+
+  private void publishRevoked() {
+    if (!run(
+        "a listener of OnRevokedEvent",
+        () -> events.publishEvent(new OnRevokedEvent(source, term, term.getRole())))) {
+      stopEndpoints();
+    }
   }
 
   /** Spring skips the listeners after one that throws, and its own may be among them. */
-  void stopEndpoints(String role) {
+  void stopEndpoints() {
     if (events instanceof BeanFactory beans) {
-      beans
-          .getBeanProvider(SmartLifecycleRoleController.class)
-          .ifUnique(controller -> controller.stopLifecyclesInRole(role));
+      run(
+          "an endpoint of the role",
+          () ->
+              beans
+                  .getBeanProvider(SmartLifecycleRoleController.class)
+                  .ifUnique(controller -> controller.stopLifecyclesInRole(term.getRole())));
     }
   }
 
-  private static boolean runAndLog(String name, Runnable code) {
-    Optional<RuntimeException> failure = run(name, code);
-    failure.ifPresent(CandidateCallbacks::warn);
-    return failure.isEmpty();
-  }
-
-  /** A term often ends by an outage or a loss, so calls that fail by these need no stack trace. */
-  private static void warn(RuntimeException failure) {
-    Throwable thrown = failure.getCause();
-    Throwable cause =
-        thrown == null || thrown instanceof EtcdException ? thrown : thrown.getCause();
-    if (cause instanceof EtcdException known
-        && (known.code() == Code.GUARD_FAILED
-            || known.code().category() == Code.Category.RETRY_LATER)) {
-      log.warn("{}: {}", failure.getMessage(), known.toString());
-    } else {
-      log.warn(failure.getMessage(), thrown);
-    }
-  }
-
-  private static Optional<RuntimeException> run(String name, Runnable code) {
+  /** Returns false if {@code code} has thrown an exception. */
+  private static boolean run(String name, CheckedRunnable<?> code) {
     try {
       code.run();
-      return Optional.empty();
-    } catch (Exception | Error e) { // Kotlin throws checked exceptions without declaring them
-      return Optional.of(new IllegalStateException(name + " has thrown an exception", e));
+      return true;
+    } catch (Throwable e) {
+      if (isOnlyOutageOrLoss(e)) {
+        log.warn("{} has thrown an exception: {}", name, e.toString());
+      } else {
+        log.warn("{} has thrown an exception", name, e);
+      }
+      return false;
     } finally {
       var unused = Thread.interrupted(); // the next callback may have to wait
     }
+  }
+
+  /**
+   * A term often ends by an outage or a loss, so a call that fails for these reasons needs no stack
+   * trace. That does not apply if an exception of the application wraps it or is attached to it.
+   */
+  private static boolean isOnlyOutageOrLoss(Throwable thrown) {
+    return thrown instanceof EtcdException known
+        && Stream.of(known.getSuppressed()).allMatch(EtcdException.class::isInstance)
+        && (known.code().category() == Code.Category.RETRY_LATER
+            || (known.code() == Code.GUARD_FAILED && known.getCause() == null));
   }
 }

@@ -22,7 +22,9 @@ import org.springframework.integration.leader.Context;
  * <p>For each {@link LeaderTerm}, one thread publishes an {@code OnGrantedEvent}, calls {@code
  * onGranted}, waits for the end of the term, calls {@code onRevoked}, publishes an {@code
  * OnRevokedEvent}, and only then resigns. If {@code onGranted} blocks, the end of the term
- * interrupts it. If it or a listener throws, the term ends.
+ * interrupts it. If it or a listener throws, the term ends. If a callback calls {@code
+ * System.exit}, another thread makes the remaining calls when the term ends, and gets two seconds
+ * for them.
  *
  * <p>If somebody else revokes the leader's lease, the next candidate may lead before this one knows
  * of its loss. So write through {@link LeaderTerm#kv}, and pass {@link LeaderTerm#token} to other
@@ -83,7 +85,7 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   @Override
   public synchronized void start() {
     if (!isRunning()) {
-      var next = new Candidacy(new CandidateCallbacks(candidate, events, this), threads);
+      var next = new Candidacy(candidate, events, this, threads);
       CompletableFuture<Void> previous = withdraw(); // its callbacks may still run
       candidacy = next;
       var unused = previous.thenRun(() -> next.start(election));

@@ -65,7 +65,7 @@ public final class LeaderTerm implements Context {
    * Calls {@code onGranted}, and returns when both that call and this term have ended. The thread
    * may be left interrupted.
    */
-  void serve(Candidate candidate) {
+  void serve(Candidate candidate) throws InterruptedException {
     synchronized (lock) {
       working = Thread.currentThread();
       if (end.isDone()) {
@@ -76,7 +76,10 @@ public final class LeaderTerm implements Context {
       candidate.onGranted(this);
       end.join();
     } catch (InterruptedException e) {
-      // This is how a candidate that blocks ends its work.
+      // This is how a candidate that blocks ends its work, but its cleanup may have failed.
+      if (e.getSuppressed().length > 0) {
+        throw e;
+      }
     } finally {
       synchronized (lock) {
         working = null;

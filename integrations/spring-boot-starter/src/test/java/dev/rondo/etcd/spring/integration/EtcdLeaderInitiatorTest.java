@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.timing.Measured;
@@ -252,6 +253,72 @@ class EtcdLeaderInitiatorTest {
         .contains(
             "Candidate.onRevoked has thrown", "no longer held", "stands again: its key was deleted")
         .doesNotContain("\tat ");
+  }
+
+  @Test
+  void logsTheExceptionOfACallbackEvenIfALossHasCausedIt(CapturedOutput log) {
+    start(
+        new RecordingCandidate("a", calls) {
+          @Override
+          public void onRevoked(Context context) {
+            super.onRevoked(context);
+            try {
+              ((LeaderTerm) context).kv().put("farewell", "too late");
+            } catch (EtcdException e) {
+              throw new IllegalStateException("payment 17 was not recorded", e);
+            }
+          }
+        });
+    awaitCalls("a granted");
+
+    store.operator.kv().delete(store.leader().key());
+
+    awaitCalls("a granted", "a revoked", "a granted");
+    assertThat(log)
+        .contains(
+            "IllegalStateException: payment 17 was not recorded", ".onRevoked(", "no longer held");
+  }
+
+  @Test
+  void logsTheExceptionOfOnGrantedBeforeItCallsOnRevoked(CapturedOutput log) {
+    var logBeforeRevocation = new CompletableFuture<String>();
+    start(
+        new RecordingCandidate("a", calls) {
+          @Override
+          public void onGranted(Context context) {
+            throw new IllegalStateException("not ready");
+          }
+
+          @Override
+          public void onRevoked(Context context) {
+            logBeforeRevocation.complete(log.getAll());
+          }
+        });
+
+    assertThat(logBeforeRevocation).succeedsWithin(PATIENCE).asString().contains("not ready");
+  }
+
+  @Test
+  void logsACleanupThatFailsAfterTheInterruptOfOnGranted(CapturedOutput log) {
+    var initiator =
+        start(
+            new RecordingCandidate("a", calls) {
+              @Override
+              public void onGranted(Context context) throws InterruptedException {
+                try {
+                  super.onGranted(context);
+                  new CountDownLatch(1).await();
+                } catch (InterruptedException e) {
+                  e.addSuppressed(new IllegalStateException("not flushed"));
+                  throw e;
+                }
+              }
+            });
+    awaitCalls("a granted");
+
+    initiator.stop();
+
+    assertThat(log).contains("not flushed");
   }
 
   @Test
