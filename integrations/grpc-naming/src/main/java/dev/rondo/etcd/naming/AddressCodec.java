@@ -20,6 +20,9 @@ final class AddressCodec implements Codec<ServiceAddress> {
   /** Unlike {@code JsonParser}, the adapter refuses what is not JSON. */
   private static final TypeAdapter<JsonElement> JSON = new Gson().getAdapter(JsonElement.class);
 
+  /** Limits an entry, because its JSON tree can take 40 times as much memory, in every caller. */
+  private static final int MAX_BYTES = 256 * 1024;
+
   @Override
   public Bytes encode(ServiceAddress address) {
     if (address.host().matches("[0.:]+")) {
@@ -32,13 +35,24 @@ final class AddressCodec implements Codec<ServiceAddress> {
     entry.addProperty("Op", 0); // "add"; readers ignore it
     entry.addProperty("Addr", address.hostAndPort());
     entry.add("Metadata", address.metadata().isEmpty() ? JsonNull.INSTANCE : metadata);
-    return Bytes.utf8(entry.toString());
+    return checkSize(Bytes.utf8(entry.toString())); // or no caller would find the instance
+  }
+
+  private static Bytes checkSize(Bytes entry) {
+    if (entry.size() > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "an entry with its metadata must be at most %s bytes, was %s"
+              .formatted(MAX_BYTES, entry.size()));
+    }
+    return entry;
   }
 
   @Override
   public ServiceAddress decode(Bytes bytes) {
     Map<String, JsonElement> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Go
-    parse(bytes).entrySet().forEach(field -> fields.put(field.getKey(), field.getValue()));
+    parse(checkSize(bytes))
+        .entrySet()
+        .forEach(field -> fields.put(field.getKey(), field.getValue()));
     Map<String, String> metadata = new HashMap<>();
     if (fields.get("Metadata") instanceof JsonObject object) {
       object.entrySet().forEach(field -> metadata.put(field.getKey(), text(field.getValue())));

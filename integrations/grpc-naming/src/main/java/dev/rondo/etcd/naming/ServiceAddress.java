@@ -49,7 +49,7 @@ public record ServiceAddress(String host, int port, Map<String, String> metadata
   /**
    * Returns the codec for the JSON of etcd's Go package {@code naming/endpoints}. Go allows any
    * JSON as metadata. The codec reads the fields of an object, each as JSON unless it is a string,
-   * and ignores other metadata.
+   * and ignores other metadata. It neither reads nor writes an entry of more than 256 KiB.
    */
   public static Codec<ServiceAddress> codec() {
     return new AddressCodec();
