@@ -33,6 +33,11 @@ class BadRevisionTest {
         arguments("limits.min", Bytes.utf8("x" + SECRET), "is not a valid int"),
         arguments("limits.min", Bytes.utf8("-" + SECRET), "violates Min"),
         arguments("limits.hosts[1]", Bytes.utf8(SECRET), "gap in a list"),
+        arguments("limits.hosts[2000000000]", Bytes.utf8(SECRET), "gap in a list"),
+        arguments(
+            "data.yaml",
+            Bytes.utf8(OversizedConfiguration.nestedAliases(SECRET)),
+            "more than 100,000 nodes"),
         arguments("text", Bytes.utf8("{cipher}" + SECRET), "cannot decrypt text"),
         arguments(
             "data",
@@ -117,6 +122,7 @@ class BadRevisionTest {
                   assertThat(log)
                       .contains(
                           "not a valid ShopLimits",
+                          "(ShopLimits.java:",
                           "Revision " + revision,
                           "config/shop/limits.min"));
       assertThat(shop.limits().min()).isOne();

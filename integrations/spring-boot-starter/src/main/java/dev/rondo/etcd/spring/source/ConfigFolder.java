@@ -18,17 +18,24 @@ public record ConfigFolder(FolderName name, List<KeyValue> keys) {
   }
 
   /** Returns a source for each document, and then one for all single keys. Later ones win. */
-  List<EtcdPropertySource> sources(Consumer<String> warnings) {
+  List<EtcdPropertySource> sources(ParseBudget budget, Consumer<String> warnings) {
     List<ConfigKey> all = keys.stream().map(key -> new ConfigKey(name.prefix(), key)).toList();
     List<EtcdPropertySource> sources = new ArrayList<>();
     for (ConfigKey file : Documents.filesAmong(all)) {
-      List<List<EtcdProperty>> documents = Documents.parse(file);
+      List<List<EtcdProperty>> documents = Documents.parse(file, budget);
       for (int i = 0; i < documents.size(); i++) {
+        budget.spendParents(documents.get(i));
         sources.add(EtcdPropertySource.ofDocument(name, file, i, documents.get(i)));
       }
     }
-    sources.add(EtcdPropertySource.ofSingleKeys(name, singleKeys(all, warnings)));
+    List<EtcdProperty> singleKeys = singleKeys(all, warnings);
+    budget.spendParents(singleKeys);
+    sources.add(EtcdPropertySource.ofSingleKeys(name, singleKeys));
     return sources;
+  }
+
+  long storedBytes() {
+    return keys.stream().mapToLong(key -> key.key().size() + key.value().size()).sum();
   }
 
   private static List<EtcdProperty> singleKeys(List<ConfigKey> keys, Consumer<String> warnings) {

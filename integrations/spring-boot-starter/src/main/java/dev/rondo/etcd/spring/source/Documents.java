@@ -3,6 +3,7 @@ package dev.rondo.etcd.spring.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -58,23 +59,25 @@ final class Documents {
   }
 
   /** Returns the properties of each document in the file. */
-  static List<List<EtcdProperty>> parse(ConfigKey key) {
+  static List<List<EtcdProperty>> parse(ConfigKey key, ParseBudget budget) {
     List<PropertySource<?>> parts =
-        key.name().endsWith(".properties") ? loadProperties(key) : loadYaml(key);
+        key.name().endsWith(".properties") ? loadProperties(key, budget) : loadYaml(key, budget);
     return parts.stream().map(part -> properties(key, (EnumerablePropertySource<?>) part)).toList();
   }
 
-  private static List<PropertySource<?>> loadYaml(ConfigKey key) {
+  private static List<PropertySource<?>> loadYaml(ConfigKey key, ParseBudget budget) {
     var file = new ByteArrayResource(key.text().getBytes(UTF_8));
     List<PropertySource<?>> parts;
     try {
+      YamlExpansion.charge(key, budget);
       parts = new YamlPropertySourceLoader().load(key.name(), file);
+    } catch (EtcdConfigurationException e) {
+      throw e;
     } catch (MarkedYAMLException e) {
       Mark place = e.getProblemMark();
       throw key.refused(
           "is not valid YAML" + (place == null ? "" : " in line " + (place.getLine() + 1)));
     } catch (IOException | RuntimeException | StackOverflowError e) {
-      // An anchor may contain itself.
       throw key.refused("is not valid YAML");
     }
     if (parts.stream().anyMatch(Documents::isNoMapping)
@@ -89,15 +92,18 @@ final class Documents {
     return part.containsProperty("document") || part.containsProperty("document[0]");
   }
 
-  private static List<PropertySource<?>> loadProperties(ConfigKey key) {
-    // The loader would read the bytes as ISO 8859-1.
-    String ascii =
-        NOT_ASCII
-            .matcher(key.text())
-            .replaceAll(found -> Matcher.quoteReplacement(escape(found.group())));
+  private static List<PropertySource<?>> loadProperties(ConfigKey key, ParseBudget budget) {
     try {
+      PropertiesExpansion.charge(key, budget);
+      // The loader would read the bytes as ISO 8859-1.
+      String ascii =
+          NOT_ASCII
+              .matcher(key.text())
+              .replaceAll(found -> Matcher.quoteReplacement(escape(found.group())));
       return new PropertiesPropertySourceLoader()
           .load(key.name(), new ByteArrayResource(ascii.getBytes(UTF_8)));
+    } catch (EtcdConfigurationException e) {
+      throw e;
     } catch (IOException | RuntimeException e) {
       throw key.refused("is not a valid properties file");
     }

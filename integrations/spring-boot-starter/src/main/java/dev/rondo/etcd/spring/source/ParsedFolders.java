@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +17,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.boot.context.config.InvalidConfigDataPropertyException;
 import org.springframework.boot.origin.Origin;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /** The property sources that the folders of one revision give to an application. Immutable. */
 public final class ParsedFolders {
   private final List<EtcdPropertySource> sources = new ArrayList<>();
+  private final long storedBytes;
   private final List<String> warnings = new ArrayList<>();
   private final Map<String, Placed> winners = new LinkedHashMap<>(); // by property name
 
@@ -36,9 +39,11 @@ public final class ParsedFolders {
    * @throws EtcdConfigurationException if a key cannot be used
    */
   public ParsedFolders(List<ConfigFolder> folders, Predicate<PropertySource<?>> isActive) {
+    this.storedBytes = folders.stream().mapToLong(ConfigFolder::storedBytes).sum();
+    var budget = new ParseBudget(storedBytes);
     for (ConfigFolder folder : folders) {
-      for (EtcdPropertySource source : folder.sources(warnings::add)) {
-        if (applies(source, isActive)) {
+      for (EtcdPropertySource source : folder.sources(budget, warnings::add)) {
+        if (applies(source, isActive, budget)) {
           sources.add(0, withoutWhatIsReadEarlier(source));
         }
       }
@@ -50,9 +55,12 @@ public final class ParsedFolders {
     }
   }
 
-  private static boolean applies(EtcdPropertySource source, Predicate<PropertySource<?>> isActive) {
+  private static boolean applies(
+      EtcdPropertySource source, Predicate<PropertySource<?>> isActive, ParseBudget budget) {
     List<EtcdProperty> steering =
         source.properties().stream().filter(EtcdProperty::steersImports).toList();
+    // Spring Boot resolves these placeholders while it decides.
+    steering.forEach(new PlaceholderExpansion(List.of(source), budget)::check);
     try {
       return steering.isEmpty() || isActive.test(source);
     } catch (InvalidConfigDataPropertyException e) {
@@ -101,18 +109,24 @@ public final class ParsedFolders {
     return Collections.unmodifiableSet(names);
   }
 
-  /** Refuses a value that can never be resolved in {@code environment}, which has these sources. */
+  /**
+   * Refuses a value whose placeholders can never be resolved, or expand too far.
+   *
+   * @param environment a {@link ConfigurableEnvironment} that has these sources
+   */
   public void checkPlaceholders(Environment environment) {
-    winners.forEach(
-        (name, placed) -> {
-          try {
-            environment.resolvePlaceholders(placed.value().toString());
-          } catch (IllegalArgumentException | StackOverflowError e) {
-            throw new EtcdConfigurationException(
-                "%s gives %s a placeholder that leads to itself"
-                    .formatted(originOf(name).orElseThrow(), name));
-          }
-        });
+    var placeholders =
+        new PlaceholderExpansion(
+            ((ConfigurableEnvironment) environment).getPropertySources(),
+            new ParseBudget(storedBytes));
+    Set<String> names = new HashSet<>();
+    for (EtcdPropertySource source : sources) {
+      for (EtcdProperty property : source.properties()) {
+        if (names.add(property.name())) { // the first source wins
+          placeholders.check(property);
+        }
+      }
+    }
   }
 
   @Override
