@@ -14,28 +14,36 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Campaigns for one election, which are started and closed at any moment. Only one task leads at a
- * time. After the faults, each campaign stands once, and only the first in the queue runs its task.
+ * time, and its worker does not {@linkplain OverlapCheck overlap} with the next leader's. After the
+ * faults, each campaign stands once, and only the first in the queue runs its task.
  */
 public final class Campaigns implements SeededWorkload {
   private static final String NAME = "campaign";
   private static final String KEYS = NAME + "/";
+  private static final Duration TTL = Duration.ofSeconds(3);
+
+  /** Less than the tenth of the TTL by which a session ends before its lease can expire. */
+  private static final double LONGEST_LISTENER_DELAY_MILLIS = 250;
 
   private record Applicant(Application application, Campaign campaign) {}
 
   private record RunningTask(Leadership leadership, KeyValue key, long since) {}
 
   private final RunContext run;
+  private final OverlapCheck overlap;
   private final Map<String, Applicant> open = new TreeMap<>(); // by value
   private final Map<String, RunningTask> tasks = new TreeMap<>(); // by value
   private int started;
 
   public Campaigns(RunContext run) {
     this.run = run;
+    this.overlap = new OverlapCheck(run, 1);
   }
 
   @Override
@@ -51,7 +59,8 @@ public final class Campaigns implements SeededWorkload {
         application
             .etcd
             .coordination()
-            .withTtl(Duration.ofSeconds(3))
+            .withTtl(TTL)
+            .with(call -> call.executor(busyExecutor(application)))
             .election(NAME)
             .startCampaign(
                 value,
@@ -68,6 +77,12 @@ public final class Campaigns implements SeededWorkload {
             next.run();
           }
         });
+  }
+
+  /** Lets a task end, and the next leader start, before a loss listener has had its turn. */
+  private Executor busyExecutor(Application application) {
+    return task ->
+        application.process.after(run.loop.millis(1, LONGEST_LISTENER_DELAY_MILLIS), task);
   }
 
   private void withdraw(String value, Campaign campaign, Runnable next) {
@@ -93,16 +108,36 @@ public final class Campaigns implements SeededWorkload {
         tasks.values().stream().filter(this::counts).count() <= 1,
         "%s lead at once",
         tasks.keySet());
-    if (run.isWorking() && !run.hasOneFault() && run.loop.chance(0.1)) {
-      run.injector.delete(task.key().key().utf8()); // few of the other faults hit the leader
-    }
+    overlap.start(application, leadership, task.key(), since);
+    boolean mayAddFault = run.isWorking() && !run.hasOneFault(); // few others hit the leader
     boolean resigns = run.isWorking() && run.loop.chance(0.7);
+    if (mayAddFault && run.loop.chance(0.1)) {
+      run.injector.delete(task.key().key().utf8());
+    } else if (mayAddFault && !resigns && run.loop.chance(0.5)) {
+      run.cluster.members().forEach(member -> run.injector.block(application.process, member));
+      healAtEnd(application, leadership);
+    }
     try {
       Scheduler.of(application.etcd.connection())
           .sleep(resigns ? run.loop.millis(200, 4_000) : Duration.ofHours(1));
     } finally {
       run.reach(leadership.isHeld() ? "campaign that resigns" : "campaign that loses");
       tasks.remove(value);
+      if (leadership.isHeld()) { // after a loss, only the listener stops the worker
+        overlap.stop(leadership);
+      }
+    }
+  }
+
+  /**
+   * Ends a partition as soon as the leadership ends. The lease is still alive then, so the client
+   * itself decides when the next candidate may lead.
+   */
+  private void healAtEnd(Application application, Leadership leadership) {
+    if (leadership.isHeld() && run.isWorking()) {
+      run.after(Duration.ofMillis(10), () -> healAtEnd(application, leadership));
+    } else {
+      application.process.links().forEach(run.injector::healLink);
     }
   }
 
@@ -139,7 +174,7 @@ public final class Campaigns implements SeededWorkload {
         queued.stream().sorted().toList().equals(List.copyOf(open.keySet()))
             && queued.stream().limit(1).toList().equals(List.copyOf(tasks.keySet()));
     return isSettled
-        ? List.of()
+        ? overlap.unnotified()
         : List.of("of %s, %s stand and %s lead".formatted(open.keySet(), queued, tasks.keySet()));
   }
 

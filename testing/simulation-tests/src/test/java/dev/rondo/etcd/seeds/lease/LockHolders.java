@@ -16,13 +16,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /**
  * Contenders for a lock, a leadership or two permits. No more hold than may, and only their guarded
- * writes count. An attempt is refused only after its wait, and never for an empty queue.
+ * writes count. Holders do not {@linkplain OverlapCheck overlap}. An attempt is refused only after
+ * its wait, and never for an empty queue.
  */
 public final class LockHolders implements SeededWorkload {
   public static final String NAME = "lock";
@@ -39,6 +41,7 @@ public final class LockHolders implements SeededWorkload {
 
   private final RunContext run;
   private final int permits;
+  private final OverlapCheck overlap;
   private final Map<Long, QueuedKey> keys = new HashMap<>(); // by token
   private final Set<Long> served = new HashSet<>(); // tokens
   private final List<Holder> holders = new ArrayList<>();
@@ -47,6 +50,7 @@ public final class LockHolders implements SeededWorkload {
   public LockHolders(RunContext run) {
     this.run = run;
     this.permits = run.loop.chance(0.3) ? 2 : 1;
+    this.overlap = new OverlapCheck(run, permits);
     run.history.onCommit(this::committed);
   }
 
@@ -201,6 +205,8 @@ public final class LockHolders implements SeededWorkload {
     holders.add(holder);
     served.add(holder.lock().token());
     checkAlone(holder);
+    KeyValue key = Objects.requireNonNull(keys.get(holder.lock().token())).kv();
+    overlap.start(application, holder.lock(), key, holder.since());
     application.process.after(
         // Some hold for longer than a session lasts without renewals.
         run.loop.chance(0.2) ? run.loop.millis(4_000, 8_000) : run.loop.millis(0.1, 2_000),
@@ -270,6 +276,7 @@ public final class LockHolders implements SeededWorkload {
 
   private void release(Application application, Holder holder, Runnable next) {
     holders.remove(holder);
+    overlap.stop(holder.lock());
     application.call("unlock", null, holder.lock()::closeAsync, ending -> next.run());
   }
 
