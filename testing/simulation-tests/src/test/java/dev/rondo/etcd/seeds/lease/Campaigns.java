@@ -113,7 +113,8 @@ public final class Campaigns implements SeededWorkload {
     boolean resigns = run.isWorking() && run.loop.chance(0.7);
     if (mayAddFault && run.loop.chance(0.1)) {
       run.injector.delete(task.key().key().utf8());
-    } else if (mayAddFault && !resigns && run.loop.chance(0.5)) {
+    } else if (mayAddFault && run.loop.chance(0.4)) {
+      resigns = false;
       run.cluster.members().forEach(member -> run.injector.block(application.process, member));
       healAtEnd(application, leadership);
     }
