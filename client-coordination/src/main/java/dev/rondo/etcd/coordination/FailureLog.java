@@ -2,6 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.Connection;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -68,8 +69,12 @@ final class FailureLog {
     }
     Throwable cause = known.getCause();
     boolean mayWrapUserCode = known.code() == Code.CANCELLED || known.code() == Code.GUARD_FAILED;
-    return Stream.of(known.getSuppressed()).allMatch(EtcdException.class::isInstance)
+    return Stream.of(known.getSuppressed()).allMatch(FailureLog::isEarlierAttempt)
         && (cause == null || !mayWrapUserCode || hidesNothing(cause));
+  }
+
+  private static boolean isEarlierAttempt(Throwable suppressed) {
+    return suppressed.getClass().getName().startsWith(Connection.class.getPackageName() + ".");
   }
 
   private static boolean isExpected(Code code) {

@@ -9,9 +9,13 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.coordination.Election.LeaderTask;
 import dev.rondo.etcd.simulation.ApplicationThread;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -106,6 +110,28 @@ class TaskFailureLogTest extends TwoProcesses {
             });
 
     cluster.advance(MOMENT);
+    campaign.close();
+
+    assertThat(log.text()).contains("the leader's task has failed").doesNotContain("\tat ");
+  }
+
+  @Test
+  void logsAnOutageInOneLineEvenIfTheCallWasRetried() {
+    var suppressed = new CompletableFuture<List<Throwable>>();
+    Campaign campaign =
+        start(
+            leadership -> {
+              cluster.members().forEach(SimulatedMember::isolate);
+              process.after(MOMENT, () -> process.links().forEach(NetworkLink::cut));
+              try {
+                leadership.kv().with(call -> call.timeout(Duration.ofSeconds(5))).get("key");
+              } catch (EtcdException e) {
+                suppressed.complete(List.of(e.getSuppressed()));
+                throw e;
+              }
+            });
+
+    assertThat(cluster.await(suppressed)).isNotEmpty();
     campaign.close();
 
     assertThat(log.text()).contains("the leader's task has failed").doesNotContain("\tat ");

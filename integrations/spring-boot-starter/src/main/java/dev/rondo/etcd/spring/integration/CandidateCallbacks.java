@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.integration;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.Connection;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
@@ -116,8 +117,13 @@ final class CandidateCallbacks {
    */
   private static boolean isOnlyOutageOrLoss(Throwable thrown) {
     return thrown instanceof EtcdException known
-        && Stream.of(known.getSuppressed()).allMatch(EtcdException.class::isInstance)
+        && Stream.of(known.getSuppressed()).allMatch(CandidateCallbacks::isEarlierAttempt)
         && (known.code().category() == Code.Category.RETRY_LATER
             || (known.code() == Code.GUARD_FAILED && known.getCause() == null));
+  }
+
+  /** The connection attaches the failed attempts of a call as suppressed exceptions. */
+  private static boolean isEarlierAttempt(Throwable suppressed) {
+    return suppressed.getClass().getName().startsWith(Connection.class.getPackageName() + ".");
   }
 }
