@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Slow
 @Timeout(240)
 class OversizedConfigurationTest {
-  private static final Duration LIMIT = Duration.ofSeconds(180);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @RegisterExtension static final SharedStore store = new SharedStore();
 
