@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.coordination.holder.FailureLog;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.coordination.holder.LossNotifier;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
@@ -45,7 +46,9 @@ final class QueueKey {
     this.recipes = recipes;
     this.session = session;
     this.role = role;
-    this.notifier = new LossNotifier(recipes, role);
+    this.notifier =
+        new LossNotifier(
+            recipes.tasks(), recipes.callbacks(), () -> role.operation() + " at " + role.keys());
     this.number = session.nextNumber();
     this.key = role.key(session.lease(), number, recipes.holderName());
     session.add(this);

@@ -7,7 +7,7 @@
  *
  * <p>{@code QueueRole} says for which older keys it waits, {@code QueueKey} removes its key
  * whatever happens, and {@code LeftoverKeys} finds those of a restore or a copy. {@code
- * LossNotifier} lets a holder stop before the client deletes the key of a lost lock. {@code
+ * holder.LossNotifier} lets a holder stop before the client deletes the key of a lost lock. {@code
  * Delivery} hands results to the application, or releases them if that has given up.
  */
 @NullMarked

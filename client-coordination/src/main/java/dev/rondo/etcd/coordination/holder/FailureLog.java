@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination;
+package dev.rondo.etcd.coordination.holder;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -14,10 +14,11 @@ import org.slf4j.Logger;
  * trace. An exception of the application always gets its stack trace, whether it wraps an exception
  * of the client, is the cause of one, or is suppressed by one.
  */
-final class FailureLog {
+public final class FailureLog {
   private FailureLog() {}
 
-  static void warn(Logger log, String message, Throwable thrown) {
+  /** Logs {@code thrown} as a warning. */
+  public static void warn(Logger log, String message, Throwable thrown) {
     Throwable failure = unwrapped(thrown);
     if (failure instanceof EtcdException known && isExpected(known.code()) && hidesNothing(known)) {
       log.warn("{}: {}", message, failure.toString());
@@ -27,7 +28,7 @@ final class FailureLog {
   }
 
   /** Returns whether {@code thrown} only shows that a thread was interrupted or a client closed. */
-  static boolean isOnlyStop(Throwable thrown) {
+  public static boolean isOnlyStop(Throwable thrown) {
     Throwable failure = unwrapped(thrown);
     return (failure instanceof InterruptedException && hidesNothing(failure))
         || isOnly(Code.CANCELLED, thrown)
@@ -35,7 +36,7 @@ final class FailureLog {
   }
 
   /** Returns whether {@code thrown} only shows that a call has failed with this code. */
-  static boolean isOnly(Code code, Throwable thrown) {
+  public static boolean isOnly(Code code, Throwable thrown) {
     return unwrapped(thrown) instanceof EtcdException known
         && known.code() == code
         && hidesNothing(known);
@@ -60,7 +61,7 @@ final class FailureLog {
    * Returns whether no exception of the application is attached to {@code failure}. The client
    * itself attaches earlier attempts as suppressed exceptions, and network errors as causes. But
    * the cause of {@code CANCELLED} may come from an interceptor, and that of {@code GUARD_FAILED}
-   * from the task of {@link Election#lead}.
+   * from the task of {@code Election.lead}.
    */
   private static boolean hidesNothing(Throwable failure) {
     if (!(failure instanceof EtcdException known)) {

@@ -1,13 +1,15 @@
-package dev.rondo.etcd.coordination;
+package dev.rondo.etcd.coordination.holder;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.time.CloseWait;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,45 +19,54 @@ import org.slf4j.LoggerFactory;
  * Notifies a holder that its lock is lost, and reports when the holder has stopped. The client
  * deletes the lock key only then, because the deletion lets the next holder start. Thread-safe.
  */
-final class LossNotifier {
-  private static final Logger log = LoggerFactory.getLogger(HeldLock.class);
+public final class LossNotifier {
+  private static final Logger log = LoggerFactory.getLogger(LossNotifier.class);
 
   /**
    * Limits the wait for a holder to stop, so that a stuck listener cannot block other processes.
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Recipes recipes;
-  private final QueueRole role;
+  private final TaskLoop tasks;
+  private final Executor callbacks;
+  private final Supplier<String> name;
   private final CompletableFuture<Void> loss = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final Queue<Registration> listeners = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> taskEnd = CompletableFuture.completedFuture(null);
   private volatile boolean isClosed;
 
-  LossNotifier(Recipes recipes, QueueRole role) {
-    this.recipes = recipes;
-    this.role = role;
+  /**
+   * Creates a notifier.
+   *
+   * @param tasks the recipes' tasks
+   * @param callbacks the application's executor
+   * @param name describes the lock in the log
+   */
+  public LossNotifier(TaskLoop tasks, Executor callbacks, Supplier<String> name) {
+    this.tasks = tasks;
+    this.callbacks = callbacks;
+    this.name = name;
   }
 
   /** Returns a future that completes as soon as the lock is lost, in the recipes' tasks. */
-  CompletableFuture<Void> loss() {
+  public CompletableFuture<Void> loss() {
     return loss;
   }
 
   /** Adds a listener, which runs on the application's executor. */
-  Subscription add(Runnable listener) {
+  public Subscription add(Runnable listener) {
     Registration registration = new Registration(listener);
     listeners.add(registration);
     if (isClosed) {
       registration.close();
     }
-    var unused = loss.thenRunAsync(() -> registration.start(Runnable::run), recipes.callbacks());
+    var unused = loss.thenRunAsync(() -> registration.start(Runnable::run), callbacks);
     return registration;
   }
 
   /** Makes a loss wait for the end of a leader's task, as it waits for the listeners. */
-  void setTaskEnd(CompletableFuture<Void> end) {
+  public void setTaskEnd(CompletableFuture<Void> end) {
     taskEnd = end;
   }
 
@@ -64,16 +75,14 @@ final class LossNotifier {
    *
    * @return completes in the recipes' tasks, when the holder has stopped or its time is up
    */
-  CompletableFuture<Void> notifyLoss() {
+  public CompletableFuture<Void> notifyLoss() {
     if (loss.complete(null)) {
       CompletableFuture<Void> finished = whenFinished();
       if (finished.isDone()) {
         stopped.complete(null);
       } else {
-        var unused = finished.thenRunAsync(() -> stopped.complete(null), recipes.tasks());
-        recipes
-            .scheduler()
-            .afterOrAtClose(STOP_TIMEOUT, () -> recipes.tasks().execute(this::timeOut));
+        var unused = finished.thenRunAsync(() -> stopped.complete(null), tasks);
+        tasks.scheduler().afterOrAtClose(STOP_TIMEOUT, () -> tasks.execute(this::timeOut));
       }
     }
     return stopped;
@@ -86,12 +95,11 @@ final class LossNotifier {
   }
 
   private void timeOut() {
-    if (!stopped.isDone() && !recipes.scheduler().isClosed()) {
+    if (!stopped.isDone() && !tasks.scheduler().isClosed()) {
       log.warn(
-          "the {} at {} was lost {} s ago, but {} has not finished; another process may take over"
+          "the {} was lost {} s ago, but {} has not finished; another process may take over"
               + " while this process still works",
-          role.operation(),
-          role.keys(),
+          name.get(),
           STOP_TIMEOUT.toSeconds(),
           taskEnd.isDone() ? "an onLoss listener" : "the leader's task");
     }
@@ -106,16 +114,16 @@ final class LossNotifier {
    * <p>The application's executor may be waiting for the leader's task, or be stuck in {@code
    * System.exit}. So after half of the time, the remaining listeners start on the client's threads.
    */
-  void awaitListeners() {
-    CloseWait wait = recipes.scheduler().closeWait();
+  public void awaitListeners() {
+    CloseWait wait = tasks.scheduler().closeWait();
     CompletableFuture<Void> finished = whenFinished();
     wait.await(finished, STOP_TIMEOUT.dividedBy(2));
-    listeners.forEach(listener -> listener.start(recipes.scheduler()::executeBlocking));
+    listeners.forEach(listener -> listener.start(tasks.scheduler()::executeBlocking));
     wait.await(finished, STOP_TIMEOUT.dividedBy(2));
   }
 
   /** Drops the listeners that have not started, and those that are added later. */
-  void close() {
+  public void close() {
     isClosed = true;
     listeners.forEach(Registration::close);
   }
