@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.springframework.boot.context.config.InvalidConfigDataPropertyException;
 import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /** The property sources that the folders of one revision give to an application. Immutable. */
@@ -112,13 +111,11 @@ public final class ParsedFolders {
   /**
    * Refuses a value whose placeholders can never be resolved, or expand too far.
    *
-   * @param environment a {@link ConfigurableEnvironment} that has these sources
+   * @param environment has these sources
    */
-  public void checkPlaceholders(Environment environment) {
+  public void checkPlaceholders(ConfigurableEnvironment environment) {
     var placeholders =
-        new PlaceholderExpansion(
-            ((ConfigurableEnvironment) environment).getPropertySources(),
-            new ParseBudget(storedBytes));
+        new PlaceholderExpansion(environment.getPropertySources(), new ParseBudget(storedBytes));
     Set<String> names = new HashSet<>();
     for (EtcdPropertySource source : sources) {
       for (EtcdProperty property : source.properties()) {
