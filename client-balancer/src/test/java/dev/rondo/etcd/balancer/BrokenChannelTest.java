@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -10,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -20,6 +22,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests channels that gRPC gives up as soon as they connect, because a setting throws. */
 @Timeout(60)
@@ -34,6 +38,7 @@ class BrokenChannelTest {
   /** Logs each of these failures with a stack trace. */
   private final Logger grpcLog = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
+  @RegisterExtension final CapturedLog log = new CapturedLog();
   private volatile boolean isBroken = true;
 
   @BeforeEach
@@ -83,6 +88,30 @@ class BrokenChannelTest {
       assertThat(events).hasSizeBetween(2, 10); // after 0, 20, 40, 80 and 160 ms
       isBroken = false;
       get(calls);
+    }
+  }
+
+  @Test
+  void aSettingThatThrowsForTheReplacementIsLoggedOnce() {
+    AtomicInteger channels = new AtomicInteger();
+    GrpcTuning tuning =
+        GrpcTuning.builder()
+            .channel(
+                builder -> {
+                  if (channels.incrementAndGet() > 1) {
+                    throw new IllegalStateException("no second channel");
+                  }
+                  builder.localSocketPicker(new Throwing());
+                })
+            .build();
+    try (ScriptedServer server = ScriptedServer.start();
+        Connection unused =
+            Connection.builder().endpoints(server.endpoint()).grpc(tuning).build()) {
+      await().until(() -> channels.get() > 3);
+
+      assertThat(log.text())
+          .containsOnlyOnce("cannot replace the gRPC channel")
+          .contains("IllegalStateException: no second channel");
     }
   }
 

@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.internal.time.Backoff;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class ChannelKeeper {
   private final KnownCluster cluster;
   private final ChannelBuilders builders;
   private final ReentrantLock lock = new ReentrantLock();
+  private final AtomicBoolean hasWarned = new AtomicBoolean(); // since the last replacement
   private final Backoff backoff; // guarded by the lock
   private Duration minAge = Duration.ZERO; // before the current one is replaced; likewise guarded
   private volatile ChannelGeneration current; // written under the lock
@@ -82,7 +84,12 @@ final class ChannelKeeper {
     }
     try {
       return replace(now, now.read(EndpointBalancer::hasNoEventLoops, false));
-    } catch (RuntimeException | Error e) { // such as an OutOfMemoryError: the next call retries
+    } catch (RuntimeException e) { // it may come from the application's GrpcTuning
+      if (!hasWarned.getAndSet(true)) {
+        log.warn("cannot replace the gRPC channel that has failed; the client keeps trying", e);
+      }
+      return now;
+    } catch (Error e) { // such as an OutOfMemoryError, which a log line would only make worse
       return now;
     }
   }
@@ -141,6 +148,7 @@ final class ChannelKeeper {
       next = open(avoidsShared);
       minAge = nextMinAge;
       current = next;
+      hasWarned.set(false);
     } finally {
       lock.unlock();
     }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -13,6 +14,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ public final class InterceptedChannel extends Channel {
   private final Channel channel;
   private final List<ClientInterceptor> interceptors;
   private final Runnable onEventLoopEnded;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
    * Adds {@code interceptors} to {@code channel}; the last one is called first.
@@ -49,7 +52,7 @@ public final class InterceptedChannel extends Channel {
             ? uninterceptedCall(method, options)
             : new GuardedCall<>(
                 options,
-                InterceptedChannel::interceptorFailed,
+                thrown -> interceptorFailed(method, attempt, thrown),
                 above -> interceptedCall(method, options, above));
     if (attempt != null) {
       attempt.setCall(call, onEventLoopEnded);
@@ -71,7 +74,18 @@ public final class InterceptedChannel extends Channel {
     return new GuardedCall<>(options, this::grpcFailed, above -> channel.newCall(method, options));
   }
 
-  private static Status interceptorFailed(Throwable thrown) {
+  /** No caller receives the failure of a probe or a stream, so the first one is logged. */
+  private Status interceptorFailed(
+      MethodDescriptor<?, ?> method, @Nullable CallAttempt attempt, Throwable thrown) {
+    boolean hasCaller = attempt != null && attempt.kind() != CallAttempt.Kind.STREAM;
+    if (!hasCaller && !hasWarned.getAndSet(true)) {
+      ConnectionLog.get()
+          .warn(
+              "a gRPC interceptor has thrown an exception for {}, which the client calls in the"
+                  + " background. Further such exceptions are not logged",
+              method.getFullMethodName(),
+              thrown);
+    }
     return Status.CANCELLED.withDescription("an interceptor failed").withCause(thrown);
   }
 

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a stream whose interceptor passes on the responses on a thread of its own. */
 class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
@@ -40,6 +42,7 @@ class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
       Rpcs.Lease.KEEP_ALIVE.named("keep alive");
   private static final long REFUSED_ID = -1;
 
+  @RegisterExtension final CapturedLog log = new CapturedLog();
   private final ExecutorService ofOwner = thread("owner");
   private final ExecutorService ofInterceptor = thread("interceptor");
   private final ScriptedServer server = ScriptedServer.start();
@@ -49,6 +52,7 @@ class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
           .grpc(GrpcTuning.builder().interceptor(new OwnThread()).build())
           .build();
 
+  private volatile boolean isInterceptorBroken;
   private final Set<String> threads = ConcurrentHashMap.newKeySet();
   private final List<Long> ids = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Optional<Code>> end = new CompletableFuture<>();
@@ -61,6 +65,9 @@ class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      if (isInterceptorBroken && method.equals(KEEP_ALIVE.method())) {
+        throw new IllegalStateException("the interceptor is broken");
+      }
       return next.newCall(method, options.withExecutor(ofInterceptor));
     }
   }
@@ -117,6 +124,19 @@ class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
     assertThat(end).succeedsWithin(PATIENCE).isEqualTo(Optional.empty());
     assertThat(ids).isEqualTo(renewals);
     assertThat(threads).containsExactly("owner");
+  }
+
+  @Test
+  void theFirstExceptionOfTheInterceptorIsLoggedWithItsStackTrace() {
+    isInterceptorBroken = true;
+
+    send(List.of(1L));
+    send(List.of(2L));
+
+    assertThat(end).succeedsWithin(PATIENCE).isEqualTo(Optional.of(Code.CANCELLED));
+    assertThat(log.text())
+        .containsOnlyOnce("a gRPC interceptor has thrown an exception")
+        .contains("the interceptor is broken", "OwnThread.interceptCall");
   }
 
   @Test
