@@ -48,12 +48,16 @@ final class SeededRun {
   private static final String FAULTS_END = "the faults end";
   private static final int EVENTS_IN_MESSAGE = Integer.getInteger("rondo.events", 60);
 
+  /** Each seed has one of these workloads, so that it checks that holders do not overlap. */
+  private static final List<Function<RunContext, SeededWorkload>> HOLDERS =
+      List.of(LockHolders::new, Campaigns::new);
+
   private static final List<Function<RunContext, SeededWorkload>> WORKLOADS =
       List.of(
           Registers::new,
           Toggles::new,
           Sums::new,
-          LockHolders::new,
+          HOLDERS.get(0),
           LeaseHolders::new,
           WatchFollowers::new,
           CacheFollowers::new,
@@ -63,7 +67,7 @@ final class SeededRun {
           TypedViews::new,
           ExpiringWrites::new,
           PersistentCaches::new,
-          Campaigns::new);
+          HOLDERS.get(1));
 
   final RunContext context;
 
@@ -198,9 +202,13 @@ final class SeededRun {
   private List<SeededWorkload> drawWorkloads() {
     var sure =
         WORKLOADS.get(context.hasOneFault() ? 0 : loop.random().nextInt(3)); // one that writes
+    var holders = loop.oneOf(HOLDERS);
     return WORKLOADS.stream()
         .filter(
-            workload -> workload.equals(sure) || loop.chance(context.hasOneFault() ? 0.1 : 0.25))
+            workload ->
+                workload.equals(sure)
+                    || workload.equals(holders)
+                    || loop.chance(context.hasOneFault() ? 0.1 : 0.25))
         .map(workload -> workload.apply(context))
         .toList();
   }
