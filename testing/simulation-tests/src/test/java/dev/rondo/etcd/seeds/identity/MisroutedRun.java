@@ -60,7 +60,8 @@ public final class MisroutedRun {
 
   /** Runs the misrouting of a seed. */
   public static void run(long seed, EventLoop loop) {
-    Misrouting misrouting = Misrouting.values()[(int) (seed % Misrouting.values().length)];
+    List<Misrouting> all = List.of(Misrouting.values());
+    Misrouting misrouting = all.get(Math.floorMod(seed, all.size()));
     loop.note(misrouting);
     MisroutedRun run = new MisroutedRun(loop);
     misrouting.happen(run);

@@ -49,7 +49,8 @@ public final class HarmChecks {
       // the break that a proxy has hidden until now
       faults.begin(FaultEffect.BROKEN, null, process).endAt(cluster.loop().now());
     }
-    List<LoggedFault> met = faultsAt(event.endpoint().toString(), cluster.loop().now());
+    String endpoint = event.endpoint().toString();
+    List<LoggedFault> met = faultsAt(endpoint, cluster.loop().now() - statusDelay(endpoint));
     boolean isByDesign =
         event.endpoint().toString().equals(SimulatedFront.RETIRED)
             || (wasRestored && event.failure().code() == Code.CLUSTER_ID_MISMATCH);
@@ -89,6 +90,18 @@ public final class HarmChecks {
     if (!mayBeLost && !explainDisconnect(met)) {
       fail("has given up a write without need", failure, met);
     }
+  }
+
+  /**
+   * Returns by how many nanoseconds a slow disk delays the member's responses to probes. To the
+   * client, a silence that has ended lasts that much longer.
+   */
+  private long statusDelay(String endpoint) {
+    return faultsAt(endpoint, cluster.loop().now()).stream()
+        .filter(fault -> fault.effect() == FaultEffect.SLOW_DISK)
+        .mapToLong(fault -> fault.delay().toNanos())
+        .max()
+        .orElse(0);
   }
 
   /** A distant member is the last to show that it has a leader again, when it is next asked. */
