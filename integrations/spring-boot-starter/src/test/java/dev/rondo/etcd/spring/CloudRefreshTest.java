@@ -10,6 +10,7 @@ import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -154,6 +158,21 @@ class CloudRefreshTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(classes = {ListenerThatCreatesABean.class, ListenerThatParsesAValue.class})
+  void leavesOutTheMessageOfAListenersExceptionIfItQuotesAValue(
+      Class<?> listener, CapturedOutput log) {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class, listener))) {
+      store.put("shop/db-url", "postgres://app:secret^@db");
+
+      await().untilAsserted(() -> assertThat(log).contains("could not refresh all beans"));
+      assertThat(shop.property("db-url")).contains("secret");
+      assertThat(log)
+          .contains("URISyntaxException", listener.getSimpleName())
+          .doesNotContain("secret");
+    }
+  }
+
   @Test
   void onlyTheBeansWhoseValuesChangeAreBoundAgain() {
     try (Shop shop =
@@ -270,6 +289,31 @@ class CloudRefreshTest {
     void changed() {
       var unused = environment.getProperty("pool-size", Integer.class);
       throw new IllegalStateException("pool not resized", new IOException("no memory"));
+    }
+  }
+
+  static class ListenerThatCreatesABean {
+    @Autowired BeanFactory beans;
+
+    /** Quotes only a part of the value. */
+    @Bean
+    @RefreshScope
+    IntSupplier dbPort(@Value("${db-url:postgres://db}") String url) {
+      return URI.create(url.substring("postgres:".length()))::getPort;
+    }
+
+    @EventListener(RefreshScopeRefreshedEvent.class)
+    void warmUp() {
+      var unused = beans.getBean("dbPort", IntSupplier.class).getAsInt();
+    }
+  }
+
+  static class ListenerThatParsesAValue {
+    @Autowired Environment environment;
+
+    @EventListener(EnvironmentChangeEvent.class)
+    void changed() {
+      var unused = URI.create(environment.getRequiredProperty("db-url"));
     }
   }
 

@@ -28,7 +28,7 @@ final class ImportedSources {
   private final @Nullable Boolean profilesFirst;
   private ConfigurableEnvironment environment;
   private ConfigSnapshot installedSnapshot = new ConfigSnapshot(Revision.NONE, List.of());
-  private ParsedFolders installed = new ParsedFolders(List.of(), document -> true);
+  private ParsedFolders installed = new ParsedFolders(List.of(), List.of(), document -> true);
   private List<String> warnings = List.of();
 
   /** The sources for each of the two places of the marker. */
@@ -76,9 +76,13 @@ final class ImportedSources {
    * @throws EtcdConfigurationException if a key cannot be used
    */
   Trial prepare(ConfigSnapshot snapshot, BeanFactory beans) {
-    var parsed = new ParsedFolders(snapshot.folders(), new Activation(environment, loader));
     ConfigurableEnvironment copy =
         EnvironmentCopy.of(environment, source -> !EtcdPropertySource.isFromEtcd(source));
+    var parsed =
+        new ParsedFolders(
+            snapshot.folders(),
+            copy.getPropertySources().stream().toList(),
+            new Activation(environment, loader));
     Places places = placesOf(parsed);
     addAfter(marker.placeOfProfiles(), places.ofProfiles(), copy);
     addAfter(marker.ordinaryPlace(), places.ordinary(), copy);

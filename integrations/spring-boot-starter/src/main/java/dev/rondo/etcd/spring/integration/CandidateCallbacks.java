@@ -100,7 +100,7 @@ final class CandidateCallbacks {
       code.run();
       return true;
     } catch (Throwable e) {
-      if (isOnlyOutageOrLoss(e)) {
+      if (isOnlyEndOfTerm(e)) {
         log.warn("{} has thrown an exception: {}", name, e.toString());
       } else {
         log.warn("{} has thrown an exception", name, e);
@@ -112,14 +112,21 @@ final class CandidateCallbacks {
   }
 
   /**
-   * A term often ends by an outage or a loss, so a call that fails for these reasons needs no stack
-   * trace. That does not apply if an exception of the application wraps it or is attached to it.
+   * A term often ends by an outage, a loss or a stop, so a call that fails for these reasons needs
+   * no stack trace. That does not apply if an exception of the application wraps it or is attached
+   * to it.
    */
-  private static boolean isOnlyOutageOrLoss(Throwable thrown) {
-    return thrown instanceof EtcdException known
-        && Stream.of(known.getSuppressed()).allMatch(CandidateCallbacks::isEarlierAttempt)
-        && (known.code().category() == Code.Category.RETRY_LATER
-            || (known.code() == Code.GUARD_FAILED && known.getCause() == null));
+  private static boolean isOnlyEndOfTerm(Throwable thrown) {
+    if (!(thrown instanceof EtcdException known)
+        || !Stream.of(known.getSuppressed()).allMatch(CandidateCallbacks::isEarlierAttempt)) {
+      return false;
+    }
+    return switch (known.code()) {
+      case CLOSED, LEASE_NOT_FOUND -> true;
+      case GUARD_FAILED, CANCELLED ->
+          known.getCause() == null || known.getCause() instanceof InterruptedException;
+      default -> known.code().category() == Code.Category.RETRY_LATER;
+    };
   }
 
   /** The connection attaches the failed attempts of a call as suppressed exceptions. */

@@ -4,10 +4,11 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.springframework.beans.TypeMismatchException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
@@ -24,8 +25,6 @@ import org.springframework.validation.ObjectError;
  * validators and constructors quote values.
  */
 public final class BindFailures {
-  private static final int MAX_CAUSES = 100; // they may form a cycle
-
   private BindFailures() {}
 
   /**
@@ -61,16 +60,31 @@ public final class BindFailures {
     return copy;
   }
 
-  /** Returns whether a binding or a conversion has failed, whose messages quote the value. */
-  static boolean quotesValue(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
+  /**
+   * Returns whether a message of {@code failure} or of an attached exception may quote a value.
+   * That is so if Spring has failed to bind, convert or inject something, or if a message contains
+   * one of {@code values}.
+   */
+  static boolean mayQuoteValue(Throwable failure, List<String> values) {
+    Set<Throwable> all = Collections.newSetFromMap(new IdentityHashMap<>());
+    collect(failure, all);
+    return all.stream()
         .anyMatch(
-            cause ->
-                cause instanceof BindException
-                    || cause instanceof ConversionException
-                    || cause instanceof TypeMismatchException
-                    || cause instanceof PlaceholderResolutionException);
+            each -> isAboutValue(each) || values.stream().anyMatch(each.toString()::contains));
+  }
+
+  private static void collect(@Nullable Throwable failure, Set<Throwable> all) {
+    if (failure != null && all.add(failure)) {
+      collect(failure.getCause(), all);
+      Stream.of(failure.getSuppressed()).forEach(suppressed -> collect(suppressed, all));
+    }
+  }
+
+  private static boolean isAboutValue(Throwable failure) {
+    return failure instanceof BindException
+        || failure instanceof ConversionException
+        || failure instanceof PlaceholderResolutionException
+        || failure instanceof BeansException; // such as a constructor that rejects a @Value
   }
 
   private static String describeBinding(BindException failure) {

@@ -21,6 +21,9 @@ import org.springframework.core.Ordered;
 final class CloudRefresh implements BeanRefresh {
   private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
 
+  /** A shorter value, such as a digit, occurs in many messages by chance. */
+  private static final int SHORTEST_SECRET = 4;
+
   private final ConfigurableApplicationContext context;
 
   CloudRefresh(ConfigurableApplicationContext context) {
@@ -37,8 +40,9 @@ final class CloudRefresh implements BeanRefresh {
         .getBeanProvider(ConfigurationPropertiesRebinder.class)
         .ifUnique(rebinder -> beans.forEach(bean -> rebind(rebinder, bean)));
     // With the context as its source, the event would make the rebinder bind all beans.
-    notifyListeners(() -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
-    notifyListeners(scope::refreshAll);
+    notifyListeners(
+        properties, () -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
+    notifyListeners(properties, scope::refreshAll);
   }
 
   private static void rebind(ConfigurationPropertiesRebinder rebinder, String bean) {
@@ -49,16 +53,23 @@ final class CloudRefresh implements BeanRefresh {
     }
   }
 
-  private static void notifyListeners(Runnable step) {
+  private void notifyListeners(Set<String> properties, Runnable step) {
     try {
       step.run();
     } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
-      if (BindFailures.quotesValue(e)) {
+      if (BindFailures.mayQuoteValue(e, possibleSecrets(properties))) {
         warnWithoutValues(e);
       } else {
         LOG.warn("A listener of Spring Cloud's refresh has failed", e);
       }
     }
+  }
+
+  private List<String> possibleSecrets(Set<String> properties) {
+    return properties.stream()
+        .map(name -> context.getEnvironment().resolvePlaceholders("${" + name + ":}"))
+        .filter(value -> value.length() >= SHORTEST_SECRET)
+        .toList();
   }
 
   private static void warnWithoutValues(Throwable failure) {

@@ -34,15 +34,19 @@ public final class ParsedFolders {
    * Parses the keys.
    *
    * @param folders later ones override earlier ones
+   * @param others the environment's sources that do not come from etcd
    * @param isActive says whether a document with conditions applies
    * @throws EtcdConfigurationException if a key cannot be used
    */
-  public ParsedFolders(List<ConfigFolder> folders, Predicate<PropertySource<?>> isActive) {
+  public ParsedFolders(
+      List<ConfigFolder> folders,
+      List<PropertySource<?>> others,
+      Predicate<PropertySource<?>> isActive) {
     this.storedBytes = folders.stream().mapToLong(ConfigFolder::storedBytes).sum();
     var budget = new ParseBudget(storedBytes);
     for (ConfigFolder folder : folders) {
       for (EtcdPropertySource source : folder.sources(budget, warnings::add)) {
-        if (applies(source, isActive, budget)) {
+        if (applies(source, others, isActive, budget)) {
           sources.add(0, withoutWhatIsReadEarlier(source));
         }
       }
@@ -55,11 +59,15 @@ public final class ParsedFolders {
   }
 
   private static boolean applies(
-      EtcdPropertySource source, Predicate<PropertySource<?>> isActive, ParseBudget budget) {
+      EtcdPropertySource source,
+      List<PropertySource<?>> others,
+      Predicate<PropertySource<?>> isActive,
+      ParseBudget budget) {
     List<EtcdProperty> steering =
         source.properties().stream().filter(EtcdProperty::steersImports).toList();
-    // Spring Boot resolves these placeholders while it decides.
-    steering.forEach(new PlaceholderExpansion(List.of(source), budget)::check);
+    // Spring Boot resolves these placeholders while it decides, and lets the other sources win.
+    List<PropertySource<?>> inOrder = Stream.concat(others.stream(), Stream.of(source)).toList();
+    steering.forEach(new PlaceholderExpansion(inOrder, budget)::check);
     try {
       return steering.isEmpty() || isActive.test(source);
     } catch (InvalidConfigDataPropertyException e) {

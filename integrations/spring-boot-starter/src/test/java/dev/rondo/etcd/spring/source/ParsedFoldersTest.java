@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 
 class ParsedFoldersTest {
   @ParameterizedTest
@@ -108,6 +110,18 @@ class ParsedFoldersTest {
   }
 
   @Test
+  void resolvesAConditionWithTheValuesOfTheEnvironment() {
+    ConfigFolder folder =
+        folder("data", "spring.config.activate.on-profile: ${region}\nregion: ${region:us}");
+    List<PropertySource<?>> arguments =
+        List.of(new MapPropertySource("arguments", Map.of("region", "eu")));
+
+    var parsed = new ParsedFolders(List.of(folder), arguments, document -> true);
+
+    assertThat(valuesOf(parsed)).containsKey("region");
+  }
+
+  @Test
   void refusesUtf16() {
     assertThatThrownBy(() -> parse(folder("a", "x\0y\0")))
         .hasMessageContaining("not text in UTF-8");
@@ -133,7 +147,7 @@ class ParsedFoldersTest {
   }
 
   private static ParsedFolders parse(ConfigFolder folder) {
-    return new ParsedFolders(List.of(folder), document -> true);
+    return new ParsedFolders(List.of(folder), List.of(), document -> true);
   }
 
   private static ConfigFolder folder(String... keysAndValues) {
