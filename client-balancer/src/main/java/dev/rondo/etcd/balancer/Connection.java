@@ -153,8 +153,9 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   /**
    * Closes the connection. Calls in flight fail. While a member is connected, it first waits up to
    * two seconds for locks and leases that are being released, and as long for the deletion of the
-   * slots of exactly-once writes. Its threads for I/O have ended when it returns, unless another
-   * connection uses them. Closing twice has no effect.
+   * slots of exactly-once writes. If a lock has just been lost, its release starts up to two
+   * seconds later, after the listeners. Its threads for I/O have ended when it returns, unless
+   * another connection uses them. Closing twice has no effect.
    */
   @Override
   void close();

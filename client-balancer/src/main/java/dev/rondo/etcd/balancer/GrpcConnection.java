@@ -341,7 +341,7 @@ final class GrpcConnection
 
   @Override
   public void close() {
-    awaitReleases(CloseWait.AT_CLIENT_CLOSE);
+    awaitReleases(CloseWait.AT_CLIENT_CLOSE_IN_TOTAL);
     inFlight.startClosing();
     for (Object each : sharedObjects()) {
       if (each instanceof BeforeClose last && !inFlight.isClosed() && reachability.isConnected()) {

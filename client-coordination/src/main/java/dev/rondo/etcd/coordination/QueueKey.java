@@ -258,8 +258,15 @@ final class QueueKey {
   /** Somebody else has deleted or overwritten the key. */
   void lost() {
     if (!isRemoved && !loss().isDone()) {
-      var unused = lose().thenRun(this::remove);
+      loseAndRemove();
     }
+  }
+
+  /** Notifies the holder of a loss, and then deletes the key with no caller who waits. */
+  void loseAndRemove() {
+    var attempted = new CompletableFuture<Void>();
+    notifier.trackRelease(attempted);
+    var unused = lose().thenRun(() -> remove(attempted));
   }
 
   /**
@@ -271,6 +278,7 @@ final class QueueKey {
     if (isRemoved || loss().isDone()) {
       wait.complete(null);
     } else {
+      notifier.trackRelease(wait);
       var unused = lose().thenRun(() -> remove(ObservedCall.NONE, wait));
     }
   }

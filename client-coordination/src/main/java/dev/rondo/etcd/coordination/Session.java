@@ -171,9 +171,7 @@ public final class Session implements AutoCloseable {
       List<QueueKey> own = List.copyOf(queueKeys.values());
       endReason.compareAndSet(null, "a copy of this process uses its lease");
       lease.release();
-      for (QueueKey key : own) {
-        var unused = key.lose().thenRun(key::remove);
-      }
+      own.forEach(QueueKey::loseAndRemove);
       cleanUp();
     }
   }

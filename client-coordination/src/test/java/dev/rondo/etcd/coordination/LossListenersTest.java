@@ -88,6 +88,50 @@ class LossListenersTest extends TwoProcesses {
   }
 
   @Test
+  void deletesAnOverwrittenKeyAtOnceIfTheListenerClosesTheClient() {
+    HeldLock held = threaded.lock("a").acquire(FOREVER);
+    held.onLoss(
+        () -> {
+          stopWithin(MOMENT);
+          connection.close();
+          events.add("closed");
+        });
+
+    kv.put(held.key().key().utf8(), "without a lease");
+
+    assertThat(cluster.runUntil("the close", () -> events.contains("closed")))
+        .isLessThan(ofSeconds(1));
+    assertThat(cluster.history().current().range("a/")).isEmpty();
+  }
+
+  @Test
+  void closingTheClientWaitsForAStuckListenerAndThenDeletesTheKey() {
+    HeldLock held = threaded.lock("a").acquire(FOREVER);
+    held.onLoss(() -> stopWithin(FOREVER));
+    kv.put(held.key().key().utf8(), "without a lease");
+    cluster.runUntil("the loss", () -> !held.isHeld());
+
+    assertThat(cluster.time(connection::close)).isBetween(ofSeconds(2), ofMillis(2_200));
+
+    assertThat(cluster.history().current().range("a/")).isEmpty();
+  }
+
+  @Test
+  void aListenerOnADirectExecutorClosesTheClientWithoutWaitingForItself() {
+    HeldLock held = first.with(call -> call.executor(Runnable::run)).lock("a").acquire(FOREVER);
+    held.onLoss(
+        () -> {
+          connection.close();
+          events.add("closed");
+        });
+
+    kv.delete(KeyRange.prefix("a/"));
+
+    assertThat(cluster.runUntil("the close", () -> events.contains("closed")))
+        .isLessThan(ofSeconds(1));
+  }
+
+  @Test
   void aCampaignResignsAfterTheListenersEvenIfItsTaskEndsFirst() {
     lead(
         threaded,

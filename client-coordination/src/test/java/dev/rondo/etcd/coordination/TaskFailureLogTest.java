@@ -13,6 +13,7 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.io.IOException;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +87,24 @@ class TaskFailureLogTest extends TwoProcesses {
     cluster.advance(TTL);
 
     assertLoggedInFull();
+  }
+
+  @Test
+  void doesNotLogAnInterruptThatAProxyHasWrapped() {
+    Campaign campaign =
+        start(
+            leadership -> {
+              try {
+                Scheduler.of(connection).sleep(FOREVER);
+              } catch (InterruptedException e) {
+                throw new UndeclaredThrowableException(e);
+              }
+            });
+    cluster.advance(MOMENT);
+
+    campaign.close();
+
+    assertThat(log.text()).doesNotContain("has failed");
   }
 
   @Test

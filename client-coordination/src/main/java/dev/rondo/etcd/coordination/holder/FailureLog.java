@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination.holder;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -49,12 +50,12 @@ public final class FailureLog {
         thrown instanceof CompletionException
             || thrown instanceof ExecutionException
             || cause instanceof InterruptedException;
-    return cause != null
-            && isWrapper
-            && cause.toString().equals(thrown.getMessage())
-            && thrown.getSuppressed().length == 0
-        ? cause
-        : thrown;
+    if (cause == null || !isWrapper || thrown.getSuppressed().length > 0) {
+      return thrown;
+    }
+    boolean isOfProxy =
+        thrown instanceof UndeclaredThrowableException && thrown.getMessage() == null;
+    return isOfProxy || cause.toString().equals(thrown.getMessage()) ? cause : thrown;
   }
 
   /**

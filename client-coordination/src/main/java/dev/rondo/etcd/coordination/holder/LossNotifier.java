@@ -3,12 +3,14 @@ package dev.rondo.etcd.coordination.holder;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.time.CloseWait;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,8 @@ public final class LossNotifier {
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(100);
+
   private final TaskLoop tasks;
   private final Executor callbacks;
   private final Supplier<String> name;
@@ -34,6 +38,8 @@ public final class LossNotifier {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final Queue<Registration> listeners = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> taskEnd = CompletableFuture.completedFuture(null);
+  private volatile @Nullable Thread taskThread;
+  private volatile @Nullable Thread notifyingThread; // a direct executor runs the listeners on it
   private volatile boolean isClosed;
 
   /**
@@ -65,9 +71,39 @@ public final class LossNotifier {
     return registration;
   }
 
-  /** Makes a loss wait for the end of a leader's task, as it waits for the listeners. */
+  /**
+   * Makes a loss wait for a leader's task, as for a listener. To be called on the task's thread.
+   */
   public void setTaskEnd(CompletableFuture<Void> end) {
-    taskEnd = end;
+    taskEnd = end.copy();
+    taskThread = Thread.currentThread();
+  }
+
+  /** Makes a close of the client wait for {@code release}, which follows {@link #notifyLoss}. */
+  public void trackRelease(CompletableFuture<Void> release) {
+    tasks.scheduler().closeWait().trackDelayed(release, STOP_TIMEOUT, this::atClientClose);
+  }
+
+  /**
+   * Counts a listener or a task as finished if it closes the client. Otherwise the close and the
+   * release would wait for each other.
+   */
+  private boolean atClientClose() {
+    Thread closing = Thread.currentThread();
+    finishListenersOn(closing::equals);
+    if (closing.equals(taskThread)) {
+      taskEnd.complete(null);
+    }
+    return !closing.equals(notifyingThread);
+  }
+
+  private void finishListenersOn(Predicate<Thread> threads) {
+    for (Registration listener : listeners) {
+      Thread thread = listener.thread;
+      if (thread != null && threads.test(thread)) {
+        listener.finish();
+      }
+    }
   }
 
   /**
@@ -76,16 +112,28 @@ public final class LossNotifier {
    * @return completes in the recipes' tasks, when the holder has stopped or its time is up
    */
   public CompletableFuture<Void> notifyLoss() {
-    if (loss.complete(null)) {
+    notifyingThread = Thread.currentThread();
+    boolean isNew = loss.complete(null);
+    notifyingThread = null;
+    if (isNew) {
       CompletableFuture<Void> finished = whenFinished();
       if (finished.isDone()) {
         stopped.complete(null);
       } else {
         var unused = finished.thenRunAsync(() -> stopped.complete(null), tasks);
         tasks.scheduler().afterOrAtClose(STOP_TIMEOUT, () -> tasks.execute(this::timeOut));
+        checkForExit();
       }
     }
     return stopped;
+  }
+
+  /** Counts a listener as finished if it has called {@code System.exit}, which never returns. */
+  private void checkForExit() {
+    if (!stopped.isDone() && !tasks.scheduler().isClosed()) {
+      finishListenersOn(TaskMonitor::hasCalledExit);
+      tasks.after(EXIT_CHECK_INTERVAL, this::checkForExit);
+    }
   }
 
   private CompletableFuture<Void> whenFinished() {
@@ -131,6 +179,7 @@ public final class LossNotifier {
   private final class Registration implements Subscription {
     private final AtomicReference<@Nullable Runnable> pending; // null once started or closed
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private volatile @Nullable Thread thread; // null until the listener starts
 
     Registration(Runnable listener) {
       this.pending = new AtomicReference<>(listener);
@@ -144,6 +193,7 @@ public final class LossNotifier {
     }
 
     private void run(Runnable listener) {
+      thread = Thread.currentThread();
       try {
         listener.run();
       } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions

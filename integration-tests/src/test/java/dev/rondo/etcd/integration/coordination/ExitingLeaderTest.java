@@ -41,6 +41,10 @@ class ExitingLeaderTest {
     CAMPAIGN,
     CAMPAIGN_CLOSED_BY_HOOK,
     CAMPAIGN_IN_SESSION_CLOSED_BY_HOOK,
+    /** The lease outlasts the test, so the standby leads only if the key is deleted. */
+    CAMPAIGN_AND_CLIENT_CLOSED_BY_HOOK,
+    EXITING_LISTENER_AND_CLIENT_CLOSED_BY_HOOK,
+    CLOSING_LISTENER_AND_CLIENT_CLOSED_BY_HOOK,
     CAMPAIGN_INTERRUPTED_EARLIER
   }
 
@@ -73,10 +77,13 @@ class ExitingLeaderTest {
   static final class ExitingLeader {
     private final CompletableFuture<Campaign> campaign = new CompletableFuture<>();
     private final LeaderKind kind;
+    private final ExecutorService executor = Executors.newSingleThreadExecutor();
+    private final Etcd etcd;
     private final Election standby;
 
-    private ExitingLeader(LeaderKind kind, Election standby) {
+    private ExitingLeader(LeaderKind kind, String endpoint, Election standby) {
       this.kind = kind;
+      this.etcd = Etcd.builder().endpoints(endpoint).executor(executor).build();
       this.standby = standby;
     }
 
@@ -84,17 +91,17 @@ class ExitingLeaderTest {
       System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "warn");
       Etcd other = Etcd.builder().endpoints(arguments[1]).build();
       new ExitingLeader(
-              LeaderKind.valueOf(arguments[0]), other.coordination().election(arguments[2]))
-          .start(arguments[1], arguments[2]);
+              LeaderKind.valueOf(arguments[0]),
+              arguments[1],
+              other.coordination().election(arguments[2]))
+          .start(arguments[2]);
     }
 
     private boolean isClosedByHook() {
       return kind.name().endsWith("CLOSED_BY_HOOK");
     }
 
-    private void start(String endpoint, String name) {
-      ExecutorService executor = Executors.newSingleThreadExecutor();
-      Etcd etcd = Etcd.builder().endpoints(endpoint).executor(executor).build();
+    private void start(String name) {
       CoordinationClient client =
           etcd.coordination().withTtl(isClosedByHook() ? LONG_TTL : SHORT_TTL);
       if (kind == LeaderKind.CAMPAIGN_IN_SESSION_CLOSED_BY_HOOK) {
@@ -114,10 +121,18 @@ class ExitingLeaderTest {
         ignoreAnInterrupt();
       }
       long start = System.nanoTime();
-      leadership.onLoss(
-          () -> System.out.println(LOSS + " after " + Duration.ofNanos(System.nanoTime() - start)));
+      leadership.onLoss(() -> lost(Duration.ofNanos(System.nanoTime() - start)));
       Runtime.getRuntime().addShutdownHook(new Thread(this::takeOver));
       System.exit(3);
+    }
+
+    private void lost(Duration delay) {
+      System.out.println(LOSS + " after " + delay);
+      if (kind == LeaderKind.EXITING_LISTENER_AND_CLIENT_CLOSED_BY_HOOK) {
+        System.exit(3);
+      } else if (kind == LeaderKind.CLOSING_LISTENER_AND_CLIENT_CLOSED_BY_HOOK) {
+        etcd.close();
+      }
     }
 
     /**
@@ -134,7 +149,10 @@ class ExitingLeaderTest {
     }
 
     private void takeOver() {
-      if (isClosedByHook()) {
+      if (kind.name().endsWith("CLIENT_CLOSED_BY_HOOK")) {
+        var unused = campaign.join().closeAsync();
+        etcd.close();
+      } else if (isClosedByHook()) {
         campaign.join().close();
       }
       standby.campaign("standby", PATIENCE);
