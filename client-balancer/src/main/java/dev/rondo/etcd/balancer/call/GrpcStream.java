@@ -268,6 +268,11 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
+  public void setPaused(boolean isPaused) {
+    freshness.setPaused(isPaused, calls.scheduler().nanoTime());
+  }
+
+  @Override
   public OptionalLong currentAt(long next) {
     return freshness.currentAt(next);
   }

@@ -25,6 +25,7 @@ public final class StreamFreshness {
   private OptionalLong revisionWantedFor = OptionalLong.empty();
   private OptionalLong waitUntil = OptionalLong.empty(); // since currentAt last advanced
   private long latestEvents; // the revision at which they became due
+  private boolean isPaused;
 
   /** Records that no change before this time has a higher revision. */
   public synchronized void revisionShown(long time, long revision) {
@@ -45,6 +46,12 @@ public final class StreamFreshness {
     if (timeline.hadReached(revision, now - Limits.BACKLOG)) {
       backlogUntil = OptionalLong.of(now + Limits.BACKLOG_PAUSE);
     }
+  }
+
+  /** Records that the client has stopped or resumed reading. A paused stream only seems quiet. */
+  public synchronized void setPaused(boolean isPaused, long now) {
+    this.isPaused = isPaused;
+    stayBusyUntil(now + Limits.QUIET_STREAM);
   }
 
   /**
@@ -94,7 +101,7 @@ public final class StreamFreshness {
     if (currentAt.isPresent() && endsStall(confirmedAt)) {
       beginWait(now + Limits.QUIET_STREAM); // the silence during the stall says nothing
     }
-    boolean isQuiet = isAfter(OptionalLong.of(now), busyUntil);
+    boolean isQuiet = !isPaused && isAfter(OptionalLong.of(now), busyUntil);
     OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
     if (isAfter(reached, currentAt) && isAfter(reached, backlogUntil)) {
       currentAt = reached;

@@ -53,6 +53,9 @@ public interface RpcStream<Q> {
    */
   default void eventsReceived(long revision) {}
 
+  /** Reports that the owner has stopped requesting messages, or requests them again. */
+  default void setPaused(boolean isPaused) {}
+
   /**
    * Returns the latest time at which a watch that needs the revision {@code next} is known to have
    * had all changes, by the connection's clock; empty if there is none.

@@ -67,6 +67,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private final WatchMoves moves;
   private State state = State.OPEN;
   private int requested; // messages that have not arrived yet
+  private boolean isPaused; // while held messages take up all the room
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all that were assigned
   private long highestId = Long.MIN_VALUE;
@@ -329,6 +330,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     if (room > 0 && state != State.OVER) {
       requested += room;
       rpc.request(room);
+    }
+    if (isPaused != (requested == 0)) {
+      isPaused = requested == 0;
+      rpc.setPaused(isPaused);
     }
   }
 
