@@ -6,13 +6,17 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the times in which one process reaches no member that is part of a quorum. */
+/**
+ * Logs the times in which one process reaches no member that is part of a quorum. After a restore
+ * with a new cluster ID, the process first has to reach all members once.
+ */
 public final class OutageTracker {
   private final SimulatedCluster cluster;
   private final FaultLog log;
   private final SimulatedProcess process;
   private final Duration reconnect;
   private @Nullable LoggedFault outage;
+  private boolean isSwitchPending;
 
   /**
    * Creates a tracker.
@@ -27,9 +31,20 @@ public final class OutageTracker {
     this.reconnect = reconnect;
   }
 
+  /** Records a restore with a new cluster ID, which the client checks at all its endpoints. */
+  public void clusterIdChanged() {
+    isSwitchPending = true;
+  }
+
+  /** Records that the client has accepted the new cluster ID. */
+  public void clientSwitched() {
+    isSwitchPending = false;
+  }
+
   /** Begins or ends an outage, by the present state of the cluster. */
   public void update() {
-    boolean isServed = cluster.members().stream().anyMatch(this::serves);
+    isSwitchPending &= !cluster.members().stream().allMatch(this::serves);
+    boolean isServed = !isSwitchPending && cluster.members().stream().anyMatch(this::serves);
     if (!isServed && outage == null) {
       outage = log.begin(FaultEffect.OUTAGE, null, process);
     } else if (isServed && outage != null) {

@@ -48,6 +48,10 @@ public final class ProgressChecks {
         new OutageTracker(cluster, faults, process, Duration.ofMillis(ManualTimes.RECONNECT));
   }
 
+  public OutageTracker outages() {
+    return outages;
+  }
+
   /** Looks whether the client can reach a quorum. To be called at short intervals. */
   public void tick() {
     outages.update();

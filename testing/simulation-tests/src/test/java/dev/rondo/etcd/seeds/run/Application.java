@@ -132,6 +132,9 @@ public final class Application {
   private void onEvent(ConnectionEvent event) {
     loop.note(process, event);
     run.reach(event.getClass().getSimpleName());
+    if (event instanceof ConnectionEvent.ClusterChanged) {
+      progress.outages().clientSwitched();
+    }
     run.check(!(event instanceof ConnectionEvent.ChannelReplaced), "gRPC has given up its channel");
     run.check(
         !(event instanceof ConnectionEvent.Connected made
@@ -304,6 +307,9 @@ public final class Application {
 
   /** Logs what a restore means for this client. */
   public void clusterRestored() {
+    if (run.hasNewClusterId()) {
+      progress.outages().clusterIdChanged();
+    }
     if (mustRefuseCluster()) {
       run.faults.begin(FaultEffect.OUTAGE, null, process);
     }
