@@ -109,6 +109,15 @@ final class VoteCheck {
                   + " add it again";
       throw EtcdException.of(
           Code.LEARNER_NOT_READY, WriteOutcome.NOT_APPLIED, operation, member.name() + reason, e);
+    } catch (EtcdException e) {
+      if (e.code() != Code.NOT_LEADER || statuses.hasLeaderResponded()) {
+        throw e;
+      }
+      String reason =
+          " cannot prove that it votes, because the leader does not respond to this client. If you"
+              + " know that the member votes, finish the replacement with remove";
+      throw EtcdException.of(
+          Code.LEARNER_NOT_READY, WriteOutcome.NOT_APPLIED, operation, member.name() + reason, e);
     }
   }
 }

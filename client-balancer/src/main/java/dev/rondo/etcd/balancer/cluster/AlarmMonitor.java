@@ -23,7 +23,8 @@ import org.slf4j.Logger;
  * <p>A corrupt member answers reads normally, so the client has to poll. It reads the alarms from
  * the member status, because etcd's own request for the alarm list writes to the Raft log. Each
  * member reports the alarms of the whole cluster. A lagging member may not know of a new alarm yet,
- * so an alarm counts while any connected member reports it.
+ * so an alarm counts while any connected member reports it. But a member without a leader may have
+ * missed the end of an alarm, so its report counts only if no member has a leader.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -69,8 +70,14 @@ public final class AlarmMonitor {
     if (isStopped) {
       return;
     }
+    boolean isAnyLed = members.get().anyMatch(ConnectedMember::hasLeader);
     List<List<AlarmMember>> reports =
-        members.get().map(ConnectedMember::alarms).flatMap(Optional::stream).toList();
+        members
+            .get()
+            .filter(member -> member.hasLeader() || !isAnyLed)
+            .map(ConnectedMember::alarms)
+            .flatMap(Optional::stream)
+            .toList();
     if (!reports.isEmpty()) { // an outage does not end an alarm
       setAlarms(reports.stream().flatMap(List::stream).distinct().toList());
     }
@@ -149,7 +156,7 @@ public final class AlarmMonitor {
   private void askAll() {
     members
         .get()
-        .filter(member -> member.alarms().isPresent())
+        .filter(ConnectedMember::showsStatus)
         .forEach(member -> member.monitored().prober().statusWithLogin());
   }
 

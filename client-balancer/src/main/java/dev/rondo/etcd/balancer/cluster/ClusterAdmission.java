@@ -193,7 +193,9 @@ public final class ClusterAdmission {
   private @Nullable Status admit(Endpoint endpoint, MemberReport report, boolean isAlone) {
     if (report.clusterId() == cluster.id()) {
       finalCheck = null;
-      dropForeignWitnesses();
+      if (report.leaderId() != 0 || !report.hasLeaderInfo()) {
+        dropForeignWitnesses();
+      }
       cluster.addWitness(endpoint, report.memberId());
       return null;
     }
@@ -224,7 +226,8 @@ public final class ClusterAdmission {
 
   /**
    * Called when the cluster has just responded. An advertised URL that leads elsewhere at the same
-   * time has been taken over, so it cannot confirm a restore later.
+   * time has been taken over, so it cannot confirm a restore later. That does not follow from a
+   * member without a leader, which may be the last one to be restored.
    */
   private void dropForeignWitnesses() {
     for (Connector connector : connectors.values()) {

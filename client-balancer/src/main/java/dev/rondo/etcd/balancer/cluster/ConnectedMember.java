@@ -61,6 +61,7 @@ public final class ConnectedMember
   private final BiConsumer<EndpointConnection, Status> onGone;
   private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
   private @Nullable List<AlarmMember> alarms; // null until the member has reported its status
+  private boolean isStatusDenied;
   private long reportedAt;
   private @Nullable Timer promotionProbe;
   private int proxyErrors; // since the last report
@@ -111,10 +112,27 @@ public final class ConnectedMember
 
   /**
    * Returns the alarms in the member's latest status, or nothing if it has never shown its status.
-   * They stay known when the user's token expires.
+   * They stay known when the user's token expires. A user without permission sees no alarms,
+   * because that user would never see them end.
    */
   Optional<List<AlarmMember>> alarms() {
-    return Optional.ofNullable(alarms);
+    return isStatusDenied ? Optional.of(List.of()) : Optional.ofNullable(alarms);
+  }
+
+  /** Returns whether the member has shown its status to this user, and has not denied it since. */
+  boolean showsStatus() {
+    return alarms != null && !isStatusDenied;
+  }
+
+  /** Returns whether the member's latest report names a leader. */
+  boolean hasLeader() {
+    MemberReport latest = report;
+    return latest != null && latest.leaderId() != 0;
+  }
+
+  @Override
+  public void onStatusDenied() {
+    isStatusDenied = true;
   }
 
   /** Returns when the member last reported anything, by the scheduler's clock. */
@@ -216,6 +234,7 @@ public final class ConnectedMember
     if (latest.hasLeaderInfo()) {
       connection.health().setLeaderless(latest.leaderId() == 0);
       alarms = latest.alarms();
+      isStatusDenied = false;
     }
     if (latest.isLearner() && promotionProbe == null) {
       promotionProbe = timers.schedule(this::probeLearner, LEARNER_PROBE_INTERVAL);

@@ -35,8 +35,8 @@ record NewClusterRules(
               + " allowNewCluster lets DNS choose another cluster");
     }
     return shortfall(deciding)
-        .or(() -> decidingWitnesses.isEmpty() ? Optional.empty() : shortfall(decidingWitnesses))
-        .or(this::singleMember);
+        .or(() -> witnessShortfall(decidingWitnesses))
+        .or(() -> singleMember(deciding));
   }
 
   /**
@@ -50,12 +50,8 @@ record NewClusterRules(
   }
 
   private Optional<String> shortfall(List<Endpoint> voters) {
-    List<Endpoint> inFavour = voters.stream().filter(agreeing::containsKey).toList();
-    List<Endpoint> missing = voters.stream().filter(each -> !inFavour.contains(each)).toList();
-    boolean isEnough =
-        allowsNewCluster
-            ? countMembers(inFavour, agreeing) > countMembers(missing, witnesses)
-            : missing.isEmpty();
+    List<Endpoint> missing = missing(voters);
+    boolean isEnough = allowsNewCluster ? margin(voters) > 0 : missing.isEmpty();
     return isEnough
         ? Optional.empty()
         : Optional.of(
@@ -63,15 +59,40 @@ record NewClusterRules(
                 .formatted(allowsNewCluster ? "most" : "all", missing));
   }
 
+  /** Keeps a majority of endpoints that were always foreign from outvoting the witnesses. */
+  private Optional<String> witnessShortfall(List<Endpoint> voters) {
+    return margin(voters) >= 0
+        ? Optional.empty()
+        : Optional.of(
+            "it is accepted once half of the endpoints that have led to the old cluster report it;"
+                + " still missing: "
+                + missing(voters));
+  }
+
+  /** Returns how many more members report the new ID than do not. */
+  private long margin(List<Endpoint> voters) {
+    List<Endpoint> inFavour = voters.stream().filter(agreeing::containsKey).toList();
+    return countMembers(inFavour, agreeing) - countMembers(missing(voters), witnesses);
+  }
+
+  private List<Endpoint> missing(List<Endpoint> voters) {
+    return voters.stream().filter(each -> !agreeing.containsKey(each)).toList();
+  }
+
   /**
-   * A foreign cluster can take over a single address by accident. A configured endpoint counts as
-   * the second member even if it is not a witness, because a client that starts while the quorum is
-   * lost may have reached only one member before the restore.
+   * A foreign cluster can take over a single address by accident. The second member need not be
+   * behind a witness, because a client that starts while the quorum is lost may have reached only
+   * one member before the restore. But its endpoint must be configured or take part in the
+   * decision.
    */
-  private Optional<String> singleMember() {
+  private Optional<String> singleMember(List<Endpoint> deciding) {
     List<Endpoint> trusted =
         agreeing.keySet().stream()
-            .filter(each -> witnesses.containsKey(each) || origins.configured().contains(each))
+            .filter(
+                each ->
+                    witnesses.containsKey(each)
+                        || origins.configured().contains(each)
+                        || deciding.contains(each))
             .toList();
     return allowsNewCluster || countMembers(trusted, agreeing) > 1
         ? Optional.empty()

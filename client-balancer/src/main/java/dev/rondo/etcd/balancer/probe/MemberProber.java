@@ -26,6 +26,9 @@ public final class MemberProber {
     /** Called with each status, or with as much of it as the member reveals. */
     default void onReport(MemberReport report) {}
 
+    /** Called when etcd does not let the user read the status. A partial report follows. */
+    default void onStatusDenied() {}
+
     /** Called when a proxy has answered for the member, to a request that began at this time. */
     default void onProxyError(Status status, long startNanos) {}
   }
@@ -176,6 +179,9 @@ public final class MemberProber {
         timeout,
         response -> {
           lastStatusToken = response.message() == null ? null : token;
+          if (token != null && response.code() == Code.PERMISSION_DENIED) {
+            listener.onStatusDenied();
+          }
           then.accept(response);
         });
   }

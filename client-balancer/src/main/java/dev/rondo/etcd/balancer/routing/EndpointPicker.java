@@ -160,7 +160,8 @@ public final class EndpointPicker extends SubchannelPicker {
 
   /**
    * A retry goes to a member that has not failed it, even if only one that has is sound: the others
-   * may just have seen no leader a moment ago. But it would have to leave one that is overtaken.
+   * may just have seen no leader a moment ago. But it would have to leave one that is overtaken. A
+   * corrupt member may still be the leader, which alone can hand over the leadership.
    */
   private List<EndpointConnection> preferred(RequiredMember requiredMember, PickRequest request) {
     List<EndpointConnection> connections = targets.of(requiredMember);
@@ -168,7 +169,12 @@ public final class EndpointPicker extends SubchannelPicker {
       return sound(connections);
     }
     List<EndpointConnection> current =
-        prefer(connections, connection -> !RoutingRules.isOvertaken(connection.health().verdict()));
+        prefer(
+            connections,
+            connection ->
+                !RoutingRules.isOvertaken(connection.health().verdict())
+                    || (requiredMember == RequiredMember.LEADER
+                        && connection.health().isCorrupt()));
     return sound(prefer(current, connection -> !request.avoided().contains(connection.member())));
   }
 

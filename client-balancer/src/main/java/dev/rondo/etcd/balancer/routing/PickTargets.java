@@ -49,8 +49,9 @@ public record PickTargets(
     // if there are only learners, use them: they refuse the calls with a clear error
     List<EndpointConnection> voting = voters.isEmpty() ? readers : usable(preferIntact(voters));
     List<EndpointConnection> leader = voters.isEmpty() ? readers : forWrites(leaders, voters);
+    List<EndpointConnection> anyVoter = voters.isEmpty() ? readers : usable(voters);
     return switch (policy) {
-      case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(voting, voting, voting, readers, all);
+      case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(anyVoter, voting, voting, readers, all);
       case LEADER_FOR_WRITES, QUICKEST -> new PickTargets(leader, voting, voting, readers, all);
       case LEADER_FIRST ->
           new PickTargets(leader, isUnfitForReads(leaders) ? voting : leader, voting, readers, all);

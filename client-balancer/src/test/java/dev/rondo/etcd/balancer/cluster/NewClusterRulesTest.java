@@ -37,6 +37,8 @@ class NewClusterRulesTest {
           and then the tunnel is taken over   | t          | a b c      | false | t1          | t4 a4 b5 | false      | true
           a restore behind tunnels            | s t        | a b c      | false | s1 t2       | s4 t5    | true       | true
           most advertised URLs are foreign    | t          | a b c      | false | t1 a1       | b5 c6    | false      | false
+          a restore host by host              | c          | a b c      | false | c3          | a4 b5 c6 | true       | true
+          one of two witnesses is gone        | a b c      | ''         | false | a1 b2       | b5 c6    | false      | true
           DNS names only new hosts            | d e        | ''         | true  | a1 b2       | d4 e5    | false      | true
           DNS names the old hosts             | a b        | ''         | true  | a1 b2       | a4 b5    | true       | true
           the application drops the old hosts | d e        | ''         | false | a1 b2       | d4 e5    | true       | true

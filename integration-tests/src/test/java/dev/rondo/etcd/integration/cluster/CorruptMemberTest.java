@@ -113,6 +113,43 @@ class CorruptMemberTest {
     }
   }
 
+  @Test
+  void aCorruptLeaderHandsOverTheLeadershipUnderEachPolicy() {
+    try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
+      for (PickPolicy policy : PickPolicy.values()) {
+        MemberId corrupt = MemberId.of(cluster.awaitLeader().id());
+        EtcdMember successor = cluster.followers().get(0);
+        raiseAlarm(cluster, corrupt);
+        try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).policy(policy).build()) {
+          await().until(() -> isReportedAsCorrupt(etcd, corrupt));
+
+          etcd.maintenance().moveLeader(MemberId.of(successor.id()));
+
+          await(policy.name()).until(() -> cluster.awaitLeader().id() == successor.id());
+          etcd.maintenance().disarm(new Alarm(corrupt, AlarmType.CORRUPT));
+        }
+      }
+    }
+  }
+
+  @Test
+  @FullRun.Scenarios
+  void anIsolatedMemberDoesNotKeepADisarmedAlarmAlive() {
+    try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).partitionable().start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      MemberId corrupt = MemberId.of(cluster.followers().get(0).id());
+      raiseAlarm(cluster, corrupt);
+      await().until(() -> isReportedAsCorrupt(etcd, corrupt));
+      cluster.followers().get(1).isolate();
+
+      try (Etcd operator = Etcd.builder().endpoints(cluster.leader().endpoint()).build()) {
+        operator.maintenance().disarm(new Alarm(corrupt, AlarmType.CORRUPT));
+      }
+
+      await().until(() -> etcd.maintenance().knownAlarms().isEmpty());
+    }
+  }
+
   private static void raiseAlarm(EtcdCluster cluster, MemberId member) {
     try (WireMember leader = WireMember.of(cluster.leader().endpoint())) {
       var unused =
@@ -158,6 +195,27 @@ class CorruptMemberTest {
 
       assertThat(statuses.count()).isEqualTo(before);
       assertThat(log.text()).doesNotContain("alarm");
+    }
+  }
+
+  @Test
+  @FullRun.Scenarios
+  void aUserWhoLosesThePermissionDoesNotKeepTheAlarmForEver() {
+    try (EtcdCluster cluster = Guarded.unguarded(EtcdBackend.ofVersion("3.6.8").cluster())) {
+      raiseAlarm(cluster, MemberId.of(cluster.leader().id()));
+      Guarded guarded = Guarded.guard(cluster);
+      try (Etcd root = guarded.root()) {
+        root.auth().grantRole(Guarded.ALICE, "root");
+      }
+      try (Etcd root = guarded.root();
+          Etcd alice = guarded.alice()) {
+        alice.kv().get("a/key");
+        await().until(() -> !alice.maintenance().knownAlarms().isEmpty());
+
+        root.auth().revokeRole(Guarded.ALICE, "root");
+
+        await().until(() -> alice.maintenance().knownAlarms().isEmpty());
+      }
     }
   }
 }

@@ -120,6 +120,34 @@ class LearnerBugsOnEtcdTest {
 
   @Test
   @FullRun.Scenarios
+  void aResumedReplacementSaysWhyItNeedsTheLeader() {
+    var builder = EtcdBackend.ofVersion("3.5.16").cluster().members(3).flag(LAX).proxied();
+    try (EtcdCluster cluster = builder.start()) {
+      EtcdMember leader = cluster.leader();
+      MemberId old = id(leader);
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+      try (Etcd first = connect(cluster)) {
+        MemberId added = first.cluster().addLearner(peerUrl).member().id();
+        awaitApplied(cluster);
+        cluster.join("new", peerUrl.toString());
+        first.cluster().promoteWhenInSync(added, PATIENCE, event -> {});
+      }
+      leader.proxy().refuse();
+
+      try (Etcd second = connect(cluster)) {
+        EtcdException reason =
+            awaitDelay(
+                cluster,
+                "the leader does not respond",
+                listener -> second.cluster().replace(old, peerUrl, PATIENCE, listener));
+
+        assertThat(reason).hasMessageContaining("finish the replacement with remove");
+      }
+    }
+  }
+
+  @Test
+  @FullRun.Scenarios
   void aHiddenLearnerIsNotReturnedAsAVoter() {
     try (EtcdCluster cluster = start("3.5.16", 3);
         Etcd etcd = connect(cluster)) {
