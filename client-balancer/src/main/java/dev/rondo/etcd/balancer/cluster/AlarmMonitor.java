@@ -40,6 +40,10 @@ public final class AlarmMonitor {
           .thenComparingLong(AlarmMonitor::latestReadTime)
           .thenComparingLong(ConnectedMember::reportedAt);
 
+  /** etcd lists its alarms in a different order each time. */
+  private static final Comparator<AlarmMember> STABLE_ORDER =
+      Comparator.comparing(AlarmMember::getAlarm).thenComparingLong(AlarmMember::getMemberID);
+
   private final ContextTimers timers;
   private final KnownCluster cluster;
   private final Supplier<Stream<ConnectedMember>> members;
@@ -79,7 +83,7 @@ public final class AlarmMonitor {
             .flatMap(Optional::stream)
             .toList();
     if (!reports.isEmpty()) { // an outage does not end an alarm
-      setAlarms(reports.stream().flatMap(List::stream).distinct().toList());
+      setAlarms(reports.stream().flatMap(List::stream).distinct().sorted(STABLE_ORDER).toList());
     }
     members.get().forEach(this::markIfCorrupt);
     if (nextPoll == null) {
@@ -175,7 +179,7 @@ public final class AlarmMonitor {
       advice =
           "etcd rejects all writes. Reads and watches avoid that member if the client has its own"
               + " connection to another one; otherwise they may return damaged values."
-              + " Replace the member, and then disarm the alarm";
+              + " Compare the members' hashes, replace the damaged one, and then disarm the alarm";
     }
     log.warn("etcd has raised {}. {}", describe(alarm), advice);
   }

@@ -65,7 +65,7 @@ public final class Advice {
           case FUTURE_REVISION -> "Use a revision from a result of this cluster";
           case NO_SPACE -> "Compact, defragment each member, and disarm the alarm";
           case CORRUPT ->
-              "Replace the member that etcd's CORRUPT alarm names, and disarm the alarm";
+              "Compare the members' hashes, replace the damaged member, and disarm the alarm";
           default -> "";
         };
     return advice.isEmpty() ? reason : reason + ". " + advice;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +10,8 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.cluster.MemberAdded;
+import dev.rondo.etcd.cluster.MembershipEvent;
 import dev.rondo.etcd.cluster.maintenance.Alarm;
 import dev.rondo.etcd.cluster.maintenance.AlarmType;
 import dev.rondo.etcd.integration.AllConnected;
@@ -23,9 +26,12 @@ import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,6 +135,34 @@ class CorruptMemberTest {
           etcd.maintenance().disarm(new Alarm(corrupt, AlarmType.CORRUPT));
         }
       }
+    }
+  }
+
+  @Test
+  void replaceMovesTheLeadershipBeforeANewMemberCanCopyACorruptLeader() {
+    try (EtcdCluster cluster =
+            EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
+        Etcd etcd =
+            Etcd.builder().endpoints(cluster.endpoints()).policy(PickPolicy.ROUND_ROBIN).build()) {
+      MemberId corrupt = MemberId.of(cluster.leader().id());
+      raiseAlarm(cluster, corrupt);
+      await().until(() -> isReportedAsCorrupt(etcd, corrupt));
+      List<MemberId> leadersAtStart = new ArrayList<>();
+      Consumer<MembershipEvent> listener =
+          event -> {
+            if (event instanceof MemberAdded) {
+              leadersAtStart.add(MemberId.of(cluster.awaitLeader().id()));
+            }
+          };
+
+      etcd.cluster()
+          .replace(
+              corrupt,
+              URI.create(cluster.newPeerUrl()),
+              PATIENCE,
+              listener.andThen(Replacements.starting(cluster)));
+
+      assertThat(leadersAtStart).hasSize(1).doesNotContain(corrupt);
     }
   }
 
