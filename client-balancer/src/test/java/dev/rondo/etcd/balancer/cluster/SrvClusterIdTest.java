@@ -1,10 +1,13 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.DnsSrv;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.dns.DnsRecords;
@@ -53,7 +56,11 @@ class SrvClusterIdTest {
             .allowNewCluster(allowsNewCluster)
             .listener(events::add)
             .build();
-    await().until(() -> ConnectionTest.connected(connection) == 1);
+    await()
+        .until(
+            () ->
+                connection.endpoints().stream()
+                    .anyMatch(status -> status.state() == EndpointStatus.State.CONNECTED));
     dns.records(naming(foreign));
     return connection;
   }
@@ -76,7 +83,11 @@ class SrvClusterIdTest {
     try (Connection connection = connectAndChangeTheRecords(true)) {
       await().until(() -> events.contains(new ClusterChanged(OWN_ID, FOREIGN_ID)));
 
-      await().until(() -> ConnectionTest.connected(connection) == 1);
+      await()
+          .until(
+              () ->
+                  connection.endpoints().stream()
+                      .anyMatch(status -> status.state() == EndpointStatus.State.CONNECTED));
     }
   }
 }

@@ -1,9 +1,13 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.probe;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionListener;
+import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -98,7 +102,7 @@ class OversizedProbeResponseTest {
       TxnResponse identity = TxnResponse.newBuilder().setHeader(header(2)).build();
       foreign.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> call.reply(huge));
       foreign.on(KVGrpc.getTxnMethod(), (request, call) -> call.reply(identity));
-      ConnectionTest.awaitAllInUse(connection);
+      connection.awaitReady(PATIENCE);
 
       connection.replaceEndpoints(List.of(server.endpoint(), foreign.endpoint()));
 
