@@ -1,6 +1,8 @@
 package dev.rondo.etcd.balancer.limits;
 
 import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +19,11 @@ public final class Uploads {
   public final class Upload {
     private final long bytes;
     private final long start = clock.getAsLong();
-    private final long expectedNanos;
-    private boolean isOver; // guarded by the Uploads
+    private long expectedNanos; // guarded by the Uploads
+    private boolean isOver; // likewise
 
-    private Upload(long bytes, double nanosPerByte) {
+    private Upload(long bytes) {
       this.bytes = bytes;
-      this.expectedNanos = (long) (bytes * nanosPerByte);
     }
 
     /** Stops counting the request as on its way. Only the first call has an effect. */
@@ -31,6 +32,7 @@ public final class Uploads {
         if (!isOver) {
           isOver = true;
           pendingNanos -= expectedNanos;
+          unmeasured.remove(this);
           if (isAnswered) {
             measure(this);
           }
@@ -43,6 +45,7 @@ public final class Uploads {
   private volatile long pendingNanos; // written under the lock
 
   // guarded by this
+  private final Set<Upload> unmeasured = new LinkedHashSet<>(); // far larger than all answered ones
   private double measuredBytes;
   private double measuredNanos;
   private long largestAnswered;
@@ -56,14 +59,26 @@ public final class Uploads {
 
   /** Records a request of more than {@link UploadLimits#MAX_SMALL_BYTES}. */
   public synchronized Upload start(long bytes) {
-    Upload upload =
-        new Upload(
-            bytes,
-            bytes > UploadLimits.SIMILAR_SIZE * largestAnswered
-                ? UploadLimits.SLOWEST_BYTE
-                : Math.min(measuredNanos / measuredBytes, (double) UploadLimits.SLOWEST_BYTE));
-    pendingNanos += upload.expectedNanos;
+    Upload upload = new Upload(bytes);
+    estimate(upload);
+    if (!isMeasured(upload)) {
+      unmeasured.add(upload);
+    }
     return upload;
+  }
+
+  private boolean isMeasured(Upload upload) {
+    return upload.bytes <= UploadLimits.SIMILAR_SIZE * largestAnswered;
+  }
+
+  private void estimate(Upload upload) {
+    double nanosPerByte =
+        isMeasured(upload)
+            ? Math.min(measuredNanos / measuredBytes, (double) UploadLimits.SLOWEST_BYTE)
+            : UploadLimits.SLOWEST_BYTE;
+    long expected = (long) (upload.bytes * nanosPerByte);
+    pendingNanos += expected - upload.expectedNanos;
+    upload.expectedNanos = expected;
   }
 
   /** Requests that overlap share the line, so their common time counts once. */
@@ -76,6 +91,8 @@ public final class Uploads {
     largestAnswered = Math.max(largestAnswered, answered.bytes);
     lastAnswerAt = now;
     lastAnswered = answered;
+    unmeasured.forEach(this::estimate); // they were sent before the speed of the line was known
+    unmeasured.removeIf(this::isMeasured);
   }
 
   /**

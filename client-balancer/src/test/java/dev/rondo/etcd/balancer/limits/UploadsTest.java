@@ -28,6 +28,17 @@ class UploadsTest {
   }
 
   @Test
+  void theFirstAnswerAlsoCorrectsRequestsThatAreOnTheirWay() {
+    Uploads.Upload second = uploads.start(MEGABYTE);
+
+    answer(1, MEGABYTE, Duration.ofMillis(50));
+
+    assertThat(Duration.ofNanos(uploads.allowance())).hasMillis(150);
+    second.end(/* isAnswered= */ false);
+    assertThat(uploads.allowance()).isZero();
+  }
+
+  @Test
   void learnsFromOneRequestThatItHasBecomeSlow() {
     answer(10, MEGABYTE, Duration.ofMillis(50));
     answer(1, MEGABYTE, Duration.ofSeconds(4));
