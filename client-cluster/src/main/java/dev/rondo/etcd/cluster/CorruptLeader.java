@@ -4,11 +4,14 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmType;
-import java.util.Comparator;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps a replacement from copying damaged data. A new member gets its data from the leader. */
 final class CorruptLeader {
+  private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
+
   private CorruptLeader() {}
 
   /**
@@ -32,9 +35,16 @@ final class CorruptLeader {
     members.stream()
         .filter(member -> !member.isLearner() && !member.equals(leaving))
         .filter(member -> statuses.of(member).isPresent())
-        .min(Comparator.comparing(member -> accused.contains(member.id())))
-        .ifPresent(
+        .filter(member -> !accused.contains(member.id()))
+        .findFirst()
+        .ifPresentOrElse(
             successor ->
-                MaintenanceClient.over(connection.including(members)).moveLeader(successor.id()));
+                MaintenanceClient.over(connection.including(members)).moveLeader(successor.id()),
+            () ->
+                log.warn(
+                    "the new member will copy the data of {} during a CORRUPT alarm, because no"
+                        + " other voter without an alarm responds. If that data is damaged, remove"
+                        + " the new member, move the leadership, and repeat the replacement",
+                    leaving.name()));
   }
 }

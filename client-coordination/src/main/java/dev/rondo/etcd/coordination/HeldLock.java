@@ -155,7 +155,8 @@ public class HeldLock implements AutoCloseable {
    * the connection's executor.
    *
    * <p>The client waits up to two seconds for the listeners before it deletes the lock key or
-   * revokes the lease. It cannot delay an expiry, or a deletion by somebody else.
+   * revokes the lease. It cannot delay an expiry, or a deletion by somebody else. A listener counts
+   * as finished once it closes the client or calls {@code System.exit}, so stop your work first.
    *
    * <p>If the client runs a {@linkplain Election.LeaderTask leader's task}, it also calls the
    * listeners when the task has ended first, or has called {@code System.exit}. A listener that the

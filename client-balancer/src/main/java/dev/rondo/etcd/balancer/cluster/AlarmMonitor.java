@@ -44,10 +44,14 @@ public final class AlarmMonitor {
   private static final Comparator<AlarmMember> STABLE_ORDER =
       Comparator.comparing(AlarmMember::getAlarm).thenComparingLong(AlarmMember::getMemberID);
 
+  /** How seldom a user who has lost the permission asks again. etcd logs each rejection. */
+  private static final int POLLS_PER_DENIED_REQUEST = 6;
+
   private final ContextTimers timers;
   private final KnownCluster cluster;
   private final Supplier<Stream<ConnectedMember>> members;
   private final Runnable onCorruptionChanged;
+  private long polls;
   private long attemptsAtLastPoll;
   private @Nullable Timer nextPoll;
   private boolean isStopped;
@@ -132,6 +136,12 @@ public final class AlarmMonitor {
       askAll();
     } else if (wasUsed || members.get().noneMatch(this::hasRecentReport)) {
       askOne();
+    }
+    if (++polls % POLLS_PER_DENIED_REQUEST == 0) {
+      members
+          .get()
+          .filter(ConnectedMember::hasWithdrawnStatus)
+          .forEach(member -> member.monitored().prober().leader());
     }
   }
 

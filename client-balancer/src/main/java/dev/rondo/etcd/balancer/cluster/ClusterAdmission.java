@@ -253,8 +253,11 @@ public final class ClusterAdmission {
   /** Returns why the client must not switch to this cluster yet, and starts the final check. */
   private Optional<String> objection(long clusterId, Map<Endpoint, Long> agreeing) {
     EndpointOrigins origins = cluster.origins();
+    Map<Endpoint, Long> witnesses = cluster.witnesses();
     Optional<String> objection =
-        new NewClusterRules(origins, cluster.witnesses(), agreeing, allowsNewCluster).objection();
+        new NewClusterRules(
+                origins, witnesses, cluster.formerWitnesses(), agreeing, allowsNewCluster)
+            .objection();
     if (objection.isPresent()) {
       finalCheck = null;
       return objection;

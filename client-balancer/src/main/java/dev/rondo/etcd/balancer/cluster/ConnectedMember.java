@@ -124,6 +124,11 @@ public final class ConnectedMember
     return alarms != null && !isStatusDenied;
   }
 
+  /** Returns whether the member has shown its status to this user, but now denies it. */
+  boolean hasWithdrawnStatus() {
+    return alarms != null && isStatusDenied;
+  }
+
   /** Returns whether the member's latest report names a leader. */
   boolean hasLeader() {
     MemberReport latest = report;

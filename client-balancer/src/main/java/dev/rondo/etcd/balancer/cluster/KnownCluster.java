@@ -38,6 +38,7 @@ public final class KnownCluster {
   private List<Endpoint> endpoints = List.of();
   private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
   private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
+  private final Set<Endpoint> formerWitnesses = new HashSet<>();
 
   /** Returns the detector that sees the headers of all responses. */
   public RestoreDetector store() {
@@ -94,7 +95,13 @@ public final class KnownCluster {
   }
 
   synchronized void removeWitness(Endpoint endpoint) {
-    witnesses.remove(endpoint);
+    if (witnesses.remove(endpoint) != null) {
+      formerWitnesses.add(endpoint);
+    }
+  }
+
+  synchronized Set<Endpoint> formerWitnesses() {
+    return Set.copyOf(formerWitnesses);
   }
 
   /** Returns the alarms that the members have last reported. */
@@ -143,6 +150,7 @@ public final class KnownCluster {
   synchronized void choose(long clusterId) {
     if (clusterId != id) {
       witnesses.clear();
+      formerWitnesses.clear();
       alarms = List.of();
     }
     id = clusterId;
@@ -158,6 +166,7 @@ public final class KnownCluster {
       isChosen = false;
     }
     endpoints = List.copyOf(changed);
+    formerWitnesses.retainAll(changed);
     fragile.removeIf(member -> !changed.contains(member.endpoint()));
     areReadTxnsSafe = wasReached && fragile.isEmpty();
   }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides whether enough endpoints report a new cluster ID for the client to switch to it.
@@ -15,12 +16,14 @@ import java.util.Optional;
  *
  * @param witnesses the endpoints that have led to the old cluster, with the member that each
  *     reached
+ * @param formerWitnesses the endpoints that led elsewhere while the old cluster was still working
  * @param agreeing the endpoints that report the new ID, with the member that each reaches
  * @param allowsNewCluster whether a majority is enough, or a single member
  */
 record NewClusterRules(
     EndpointOrigins origins,
     Map<Endpoint, Long> witnesses,
+    Set<Endpoint> formerWitnesses,
     Map<Endpoint, Long> agreeing,
     boolean allowsNewCluster) {
 
@@ -34,9 +37,7 @@ record NewClusterRules(
           "none of the SRV targets has led to the old cluster;"
               + " allowNewCluster lets DNS choose another cluster");
     }
-    return shortfall(deciding)
-        .or(() -> witnessShortfall(decidingWitnesses))
-        .or(() -> singleMember(deciding));
+    return shortfall(deciding).or(() -> witnessShortfall(decidingWitnesses)).or(this::singleMember);
   }
 
   /**
@@ -80,19 +81,19 @@ record NewClusterRules(
   }
 
   /**
-   * A foreign cluster can take over a single address by accident. The second member need not be
-   * behind a witness, because a client that starts while the quorum is lost may have reached only
-   * one member before the restore. But its endpoint must be configured or take part in the
-   * decision.
+   * A foreign cluster can take over a single address by accident. A configured endpoint counts as
+   * the second member even if it is not a witness, because a client that starts while the quorum is
+   * lost may have reached only one member before the restore. A former witness counts too, because
+   * the hosts may have been restored one by one.
    */
-  private Optional<String> singleMember(List<Endpoint> deciding) {
+  private Optional<String> singleMember() {
     List<Endpoint> trusted =
         agreeing.keySet().stream()
             .filter(
                 each ->
                     witnesses.containsKey(each)
-                        || origins.configured().contains(each)
-                        || deciding.contains(each))
+                        || formerWitnesses.contains(each)
+                        || origins.configured().contains(each))
             .toList();
     return allowsNewCluster || countMembers(trusted, agreeing) > 1
         ? Optional.empty()

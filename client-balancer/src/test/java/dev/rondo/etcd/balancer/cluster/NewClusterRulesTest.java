@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,7 +39,7 @@ class NewClusterRulesTest {
           and then the tunnel is taken over   | t          | a b c      | false | t1          | t4 a4 b5 | false      | true
           a restore behind tunnels            | s t        | a b c      | false | s1 t2       | s4 t5    | true       | true
           most advertised URLs are foreign    | t          | a b c      | false | t1 a1       | b5 c6    | false      | false
-          a restore host by host              | c          | a b c      | false | c3          | a4 b5 c6 | true       | true
+          the only right URL is taken over    | c          | a b c      | false | c3          | a4 b5 c6 | false      | true
           one of two witnesses is gone        | a b c      | ''         | false | a1 b2       | b5 c6    | false      | true
           DNS names only new hosts            | d e        | ''         | true  | a1 b2       | d4 e5    | false      | true
           DNS names the old hosts             | a b        | ''         | true  | a1 b2       | a4 b5    | true       | true
@@ -54,11 +56,26 @@ class NewClusterRulesTest {
       boolean isAcceptedIfAllowed) {
     var origins = new EndpointOrigins(endpoints(configured), endpoints(advertised), isFromDns);
 
-    var byDefault = new NewClusterRules(origins, members(witnesses), members(agreeing), false);
-    var ifAllowed = new NewClusterRules(origins, members(witnesses), members(agreeing), true);
+    var byDefault =
+        new NewClusterRules(origins, members(witnesses), Set.of(), members(agreeing), false);
+    var ifAllowed =
+        new NewClusterRules(origins, members(witnesses), Set.of(), members(agreeing), true);
 
     assertThat(byDefault.objection().isEmpty()).isEqualTo(isAcceptedByDefault);
     assertThat(ifAllowed.objection().isEmpty()).isEqualTo(isAcceptedIfAllowed);
+  }
+
+  @Test
+  void formerWitnessesCountAsFurtherMembersButCannotCauseASwitch() {
+    var origins = new EndpointOrigins(endpoints("c"), endpoints("a b c"), false);
+    Set<Endpoint> former = Set.copyOf(endpoints("a b"));
+
+    var allRestored =
+        new NewClusterRules(origins, members("c3"), former, members("a4 b5 c6"), false);
+    var takenOver = new NewClusterRules(origins, members("c3"), former, members("a4 b5"), true);
+
+    assertThat(allRestored.objection()).isEmpty();
+    assertThat(takenOver.objection()).isPresent();
   }
 
   private static List<Endpoint> endpoints(String cell) {

@@ -94,7 +94,9 @@ public final class LossNotifier {
     if (closing.equals(taskThread)) {
       taskEnd.complete(null);
     }
-    return !closing.equals(notifyingThread);
+    Thread notifying = notifyingThread;
+    return notifying == null
+        || !(notifying.equals(closing) || TaskMonitor.hasCalledExit(notifying));
   }
 
   private void finishListenersOn(Predicate<Thread> threads) {

@@ -57,7 +57,7 @@ final class CloudRefresh implements BeanRefresh {
     try {
       step.run();
     } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
-      if (BindFailures.mayQuoteValue(e, possibleSecrets(properties))) {
+      if (mayQuoteValue(e, properties)) {
         warnWithoutValues(e);
       } else {
         LOG.warn("A listener of Spring Cloud's refresh has failed", e);
@@ -65,11 +65,17 @@ final class CloudRefresh implements BeanRefresh {
     }
   }
 
-  private List<String> possibleSecrets(Set<String> properties) {
-    return properties.stream()
-        .map(name -> context.getEnvironment().resolvePlaceholders("${" + name + ":}"))
-        .filter(value -> value.length() >= SHORTEST_SECRET)
-        .toList();
+  private boolean mayQuoteValue(Throwable failure, Set<String> properties) {
+    try {
+      List<String> values =
+          properties.stream()
+              .map(name -> context.getEnvironment().resolvePlaceholders("${" + name + ":}"))
+              .filter(value -> value.length() >= SHORTEST_SECRET)
+              .toList();
+      return BindFailures.mayQuoteValue(failure, values);
+    } catch (RuntimeException e) { // a value cannot be read, so it cannot be ruled out
+      return true;
+    }
   }
 
   private static void warnWithoutValues(Throwable failure) {
