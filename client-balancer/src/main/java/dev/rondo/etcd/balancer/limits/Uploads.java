@@ -71,7 +71,7 @@ public final class Uploads {
     return upload.bytes <= UploadLimits.SIMILAR_SIZE * largestAnswered;
   }
 
-  private void estimate(Upload upload) {
+  private synchronized void estimate(Upload upload) {
     double nanosPerByte =
         isMeasured(upload)
             ? Math.min(measuredNanos / measuredBytes, (double) UploadLimits.SLOWEST_BYTE)
