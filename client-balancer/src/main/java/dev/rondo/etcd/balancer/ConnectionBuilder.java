@@ -159,7 +159,7 @@ public final class ConnectionBuilder<T> {
   /**
    * Accepts a new cluster ID once most members report it, or the only one does. The ID changes when
    * etcd is restored from a backup as a new cluster. This setting also lets SRV records that name
-   * only new hosts lead to another cluster.
+   * only new hosts lead to another cluster, unless the client uses {@link #followMembers}.
    *
    * <p>By default, all endpoints have to report the new ID, and they must lead to at least two
    * members. Until then the ID is rejected with {@link Code#CLUSTER_ID_MISMATCH}, because an

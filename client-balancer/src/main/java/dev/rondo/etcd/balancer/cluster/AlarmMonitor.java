@@ -44,7 +44,10 @@ public final class AlarmMonitor {
   private static final Comparator<AlarmMember> STABLE_ORDER =
       Comparator.comparing(AlarmMember::getAlarm).thenComparingLong(AlarmMember::getMemberID);
 
-  /** How seldom a user who has lost the permission asks again. etcd logs each rejection. */
+  /**
+   * After a user has lost the permission to read the status, the client asks only at every sixth
+   * poll, because etcd logs each rejection.
+   */
   private static final int POLLS_PER_DENIED_REQUEST = 6;
 
   private final ContextTimers timers;

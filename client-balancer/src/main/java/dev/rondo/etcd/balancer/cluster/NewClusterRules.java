@@ -16,7 +16,8 @@ import java.util.Set;
  *
  * @param witnesses the endpoints that have led to the old cluster, with the member that each
  *     reached
- * @param formerWitnesses the endpoints that led elsewhere while the old cluster was still working
+ * @param formerWitnesses the endpoints that were witnesses, but then led elsewhere while the old
+ *     cluster was still working
  * @param agreeing the endpoints that report the new ID, with the member that each reaches
  * @param allowsNewCluster whether a majority is enough, or a single member
  */

@@ -184,7 +184,7 @@ public final class EndpointPicker extends SubchannelPicker {
   }
 
   /** Returns the connections that match, or all if none does. */
-  private static List<EndpointConnection> prefer(
+  static List<EndpointConnection> prefer(
       List<EndpointConnection> connections, Predicate<EndpointConnection> condition) {
     for (EndpointConnection connection : connections) {
       if (!condition.test(connection)) {

@@ -60,9 +60,7 @@ public record PickTargets(
 
   /** Returns the members without a {@code CORRUPT} alarm, or all members if each has one. */
   private static List<EndpointConnection> preferIntact(List<EndpointConnection> connections) {
-    List<EndpointConnection> intact =
-        connections.stream().filter(each -> !each.health().isCorrupt()).toList();
-    return intact.isEmpty() ? connections : intact;
+    return EndpointPicker.prefer(connections, each -> !each.health().isCorrupt());
   }
 
   private static List<EndpointConnection> forWrites(

@@ -25,8 +25,8 @@ public final class MessageMemory {
 
   private static long maxDirectMemory() {
     try {
-      NettyFlightRecorder
-          .disableIfUndeployable(); // the next line is the client's first use of Netty
+      // Must come before the next line, which is the client's first use of Netty.
+      NettyFlightRecorder.disableIfUndeployable();
       return PlatformDependent.maxDirectMemory();
     } catch (LinkageError e) { // Netty keeps this class for itself
       return HEAP; // the JVM's default

@@ -74,7 +74,8 @@ public final class CloseWait {
     long start = scheduler.nanoTime();
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     awaitRecent(release -> true, timeout);
-    if (wasInterrupted || !Thread.currentThread().isInterrupted()) {
+    boolean isNewlyInterrupted = !wasInterrupted && Thread.currentThread().isInterrupted();
+    if (!isNewlyInterrupted) {
       // A closing campaign may have found meanwhile that its task has called System.exit.
       awaitRecent(release -> !release.delay().isZero(), timeout.minus(scheduler.since(start)));
     }
