@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -152,9 +153,9 @@ class AbandonedFuturesTest {
       lease.bind("bound", "earlier");
       caller.handOvers.stopAll();
       CompletableFuture<?> binding = lease.bindAsync(Bytes.utf8("bound"), Bytes.utf8("later"));
-      soon().until(() -> value("bound").equals("later"));
+      passHandOversUntil(() -> value("bound").equals("later"), caller.handOvers);
 
-      Ending.TIME_OUT.end(binding);
+      assertThat(Ending.TIME_OUT.end(binding)).as("the bind was still waiting").isTrue();
       caller.handOvers.passAll();
 
       soon().until(() -> value("bound").equals("earlier"));
@@ -193,6 +194,26 @@ class AbandonedFuturesTest {
         handOvers.passOne();
       }
     }
+  }
+
+  /**
+   * Waits until a write has been applied, and keeps its response stopped. The write may be queued
+   * behind a background request, such as the read that checks a newly bound key, so everything that
+   * was stopped before the write was applied must pass.
+   */
+  private static void passHandOversUntil(BooleanSupplier isApplied, HandOvers handOvers) {
+    soon()
+        .until(
+            () -> {
+              boolean hadStopped = handOvers.hasStopped(); // must be read before isApplied
+              if (isApplied.getAsBoolean()) {
+                return true;
+              }
+              if (hadStopped) {
+                handOvers.passOne();
+              }
+              return false;
+            });
   }
 
   /** Does what a caller does with a result that it has got. */
