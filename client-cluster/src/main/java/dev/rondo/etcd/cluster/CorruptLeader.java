@@ -1,8 +1,13 @@
 package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
-import dev.rondo.etcd.wire.AlarmMember;
+import dev.rondo.etcd.wire.AlarmRequest;
+import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
+import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.AlarmType;
 import java.util.List;
 import org.slf4j.Logger;
@@ -19,12 +24,8 @@ final class CorruptLeader {
    * CORRUPT} alarm. The alarm need not name that member, because a corrupt leader accuses others.
    */
   static void deposeIfLeaving(
-      Member leaving, List<Member> members, List<AlarmMember> alarms, MemberConnection connection) {
-    List<MemberId> accused =
-        alarms.stream()
-            .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
-            .map(alarm -> MemberId.of(alarm.getMemberID()))
-            .toList();
+      Member leaving, List<Member> members, Calls calls, MemberConnection connection) {
+    List<MemberId> accused = accusedMembers(calls);
     if (accused.isEmpty()) {
       return;
     }
@@ -46,5 +47,19 @@ final class CorruptLeader {
                         + " other voter without an alarm responds. If that data is damaged, remove"
                         + " the new member, move the leadership, and repeat the replacement",
                     leaving.name()));
+  }
+
+  /**
+   * Asks etcd for the members with a {@code CORRUPT} alarm. The alarms that the connection knows
+   * are not enough, because a new or idle client may not have seen an alarm yet.
+   */
+  private static List<MemberId> accusedMembers(Calls calls) {
+    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
+    return Blocking.await(
+            calls.call(Rpcs.Maintenance.ALARM_LIST, list, AlarmResponse::getAlarmsList))
+        .stream()
+        .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+        .map(alarm -> MemberId.of(alarm.getMemberID()))
+        .toList();
   }
 }

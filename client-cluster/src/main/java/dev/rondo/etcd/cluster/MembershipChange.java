@@ -131,8 +131,7 @@ final class MembershipChange implements AutoCloseable {
     }
     if (joining == null) {
       leaving.ifPresent(
-          member ->
-              CorruptLeader.deposeIfLeaving(member, members, calls.knownAlarms(), connection));
+          member -> CorruptLeader.deposeIfLeaving(member, members, calls, connection));
       add(peerUrl, leaving, members);
       return Optional.empty();
     }

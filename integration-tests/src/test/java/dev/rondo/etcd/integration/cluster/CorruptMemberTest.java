@@ -147,23 +147,57 @@ class CorruptMemberTest {
       MemberId corrupt = MemberId.of(cluster.leader().id());
       raiseAlarm(cluster, corrupt);
       await().until(() -> isReportedAsCorrupt(etcd, corrupt));
-      List<MemberId> leadersAtStart = new ArrayList<>();
-      Consumer<MembershipEvent> listener =
-          event -> {
-            if (event instanceof MemberAdded) {
-              leadersAtStart.add(MemberId.of(cluster.awaitLeader().id()));
-            }
-          };
 
-      etcd.cluster()
-          .replace(
-              corrupt,
-              URI.create(cluster.newPeerUrl()),
-              PATIENCE,
-              listener.andThen(Replacements.starting(cluster)));
-
-      assertThat(leadersAtStart).hasSize(1).doesNotContain(corrupt);
+      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, corrupt)).isNotEqualTo(corrupt);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+  void replaceMovesTheLeadershipEvenIfTheClientHasNotSeenTheAlarmYet(EtcdBackend backend) {
+    try (EtcdCluster cluster = backend.cluster().members(3).flag(Replacements.LAX).start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      MemberId leader = MemberId.of(cluster.leader().id());
+      MemberId accused = MemberId.of(cluster.followers().get(0).id());
+      MemberId healthy = MemberId.of(cluster.followers().get(1).id());
+      await().until(() -> AllConnected.of(etcd.connection()));
+      raiseAlarm(cluster, accused);
+
+      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, leader)).isEqualTo(healthy);
+    }
+  }
+
+  @Test
+  void replaceKeepsTheLeaderAndWarnsIfAllOtherVotersHaveAnAlarm() {
+    try (EtcdCluster cluster =
+            EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      MemberId leader = MemberId.of(cluster.leader().id());
+      cluster.followers().forEach(follower -> raiseAlarm(cluster, MemberId.of(follower.id())));
+
+      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, leader)).isEqualTo(leader);
+      assertThat(log.text()).contains("no other voter without an alarm responds");
+    }
+  }
+
+  /** Replaces a member, and returns the leader from which the new member copies its data. */
+  private static MemberId leaderWhenAMemberIsAdded(
+      Etcd etcd, EtcdCluster cluster, MemberId leaving) {
+    List<MemberId> leaders = new ArrayList<>();
+    Consumer<MembershipEvent> listener =
+        event -> {
+          if (event instanceof MemberAdded) {
+            leaders.add(MemberId.of(cluster.awaitLeader().id()));
+          }
+        };
+    etcd.cluster()
+        .replace(
+            leaving,
+            URI.create(cluster.newPeerUrl()),
+            PATIENCE,
+            listener.andThen(Replacements.starting(cluster)));
+    assertThat(leaders).hasSize(1);
+    return leaders.get(0);
   }
 
   @Test
@@ -234,7 +268,7 @@ class CorruptMemberTest {
 
   @Test
   @FullRun.Scenarios
-  void aUserWhoLosesThePermissionDoesNotKeepTheAlarmForEver() {
+  void theAlarmIsKnownOnlyWhileTheUserHasThePermission() {
     try (EtcdCluster cluster = Guarded.unguarded(EtcdBackend.ofVersion("3.6.8").cluster())) {
       raiseAlarm(cluster, MemberId.of(cluster.leader().id()));
       Guarded guarded = Guarded.guard(cluster);
@@ -249,6 +283,12 @@ class CorruptMemberTest {
         root.auth().revokeRole(Guarded.ALICE, "root");
 
         await().until(() -> alice.maintenance().knownAlarms().isEmpty());
+
+        root.auth().grantRole(Guarded.ALICE, "root");
+
+        await("the check that follows a rejection after 30 s")
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> !alice.maintenance().knownAlarms().isEmpty());
       }
     }
   }
