@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -62,15 +63,7 @@ class TaskFailureLogTest extends TwoProcesses {
   @ParameterizedTest
   @MethodSource("failures")
   void logsWhatATaskThrowsWhenItsCampaignCloses(Exception thrown) {
-    Campaign campaign =
-        start(
-            leadership -> {
-              try {
-                Scheduler.of(connection).sleep(FOREVER);
-              } catch (InterruptedException e) {
-                throw thrown;
-              }
-            });
+    Campaign campaign = startThrowingOnInterrupt(interrupt -> thrown);
     cluster.advance(MOMENT);
 
     campaign.close();
@@ -91,15 +84,7 @@ class TaskFailureLogTest extends TwoProcesses {
 
   @Test
   void doesNotLogAnInterruptThatAProxyHasWrapped() {
-    Campaign campaign =
-        start(
-            leadership -> {
-              try {
-                Scheduler.of(connection).sleep(FOREVER);
-              } catch (InterruptedException e) {
-                throw new UndeclaredThrowableException(e);
-              }
-            });
+    Campaign campaign = startThrowingOnInterrupt(UndeclaredThrowableException::new);
     cluster.advance(MOMENT);
 
     campaign.close();
@@ -160,6 +145,17 @@ class TaskFailureLogTest extends TwoProcesses {
     return first
         .election("a")
         .startCampaign("first", task, ApplicationThread.executor(cluster.loop(), process));
+  }
+
+  private Campaign startThrowingOnInterrupt(Function<InterruptedException, Exception> failure) {
+    return start(
+        leadership -> {
+          try {
+            Scheduler.of(connection).sleep(FOREVER);
+          } catch (InterruptedException e) {
+            throw failure.apply(e);
+          }
+        });
   }
 
   private void assertLoggedInFull() {

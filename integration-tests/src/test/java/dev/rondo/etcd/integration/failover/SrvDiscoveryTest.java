@@ -97,16 +97,9 @@ class SrvDiscoveryTest {
             Etcd.builder()
                 .discover(DnsSrv.builder("etcd.test").plaintext(true).build())
                 .dnsServers(dns.address())
-                .followMembers(
-                    MemberSync.builder()
-                        .interval(Duration.ofSeconds(1))
-                        .mapping(url -> Optional.of(named(cluster, url)))
-                        .build())
+                .followMembers(byHostName(cluster))
                 .build()) {
-      List<String> all = cluster.endpoints().stream().map(url -> named(cluster, url)).toList();
-      await()
-          .untilAsserted(
-              () -> assertThat(connected(etcd)).containsExactlyInAnyOrderElementsOf(all));
+      awaitConnectedByHostName(etcd, cluster);
 
       etcd.kv().put("a", "1");
     }
@@ -139,18 +132,24 @@ class SrvDiscoveryTest {
             Etcd.builder()
                 .discover(DnsSrv.of("shop.test"))
                 .dnsServers(dns.address())
-                .followMembers(
-                    MemberSync.builder()
-                        .interval(Duration.ofSeconds(1))
-                        .mapping(url -> Optional.of(named(cluster, url)))
-                        .build())
+                .followMembers(byHostName(cluster))
                 .build()) {
-      List<String> all = cluster.endpoints().stream().map(url -> named(cluster, url)).toList();
-
-      await()
-          .untilAsserted(
-              () -> assertThat(connected(etcd)).containsExactlyInAnyOrderElementsOf(all));
+      awaitConnectedByHostName(etcd, cluster);
     }
+  }
+
+  /** Follows the member list, with the members' host names in place of their addresses. */
+  private static MemberSync byHostName(EtcdCluster cluster) {
+    return MemberSync.builder()
+        .interval(Duration.ofSeconds(1))
+        .mapping(url -> Optional.of(named(cluster, url)))
+        .build();
+  }
+
+  private static void awaitConnectedByHostName(Etcd etcd, EtcdCluster cluster) {
+    List<String> all = cluster.endpoints().stream().map(url -> named(cluster, url)).toList();
+    await()
+        .untilAsserted(() -> assertThat(connected(etcd)).containsExactlyInAnyOrderElementsOf(all));
   }
 
   private static String named(EtcdCluster cluster, String url) {
