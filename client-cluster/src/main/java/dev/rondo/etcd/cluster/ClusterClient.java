@@ -226,6 +226,10 @@ public class ClusterClient {
    * and 3.6 up to 3.6.10 add no member while another one is down. If that is the old member, it is
    * removed first. If the old member is the leader, the new one takes over the leadership.
    *
+   * <p>The new member copies the leader's data. So if the old member is the leader during a {@code
+   * CORRUPT} alarm, the client first moves the leadership to a voter without an alarm. If all other
+   * voters have an alarm, the call fails with {@code CORRUPT} before it changes anything.
+   *
    * @param old the member to remove
    * @param peerUrl the URL of the new member, of the form {@code http(s)://host:port}
    * @param timeout the maximum time to wait; then the call fails with the reason why the last

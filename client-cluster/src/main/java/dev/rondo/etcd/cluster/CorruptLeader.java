@@ -1,5 +1,6 @@
 package dev.rondo.etcd.cluster;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -22,6 +23,7 @@ final class CorruptLeader {
   /**
    * Moves the leadership away from the member that is being replaced, if etcd has raised a {@code
    * CORRUPT} alarm. The alarm need not name that member, because a corrupt leader accuses others.
+   * Fails if the cluster has other voters, but none can safely take over.
    */
   static void deposeIfLeaving(
       Member leaving, List<Member> members, Calls calls, MemberConnection connection) {
@@ -33,20 +35,42 @@ final class CorruptLeader {
     if (!statuses.leader().equals(leaving.id())) {
       return;
     }
-    members.stream()
-        .filter(member -> !member.isLearner() && !member.equals(leaving))
-        .filter(member -> statuses.of(member).isPresent())
-        .filter(member -> !accused.contains(member.id()))
+    List<Member> otherVoters =
+        members.stream().filter(member -> !member.isLearner() && !member.equals(leaving)).toList();
+    if (otherVoters.isEmpty()) {
+      log.warn(
+          "the new member will copy the data of {} during a CORRUPT alarm, because the cluster has"
+              + " no other voter. If that data is damaged, restore a backup",
+          leaving.name());
+      return;
+    }
+    Member successor = successor(leaving, otherVoters, accused, statuses);
+    MaintenanceClient.over(connection.including(members)).moveLeader(successor.id());
+  }
+
+  private static Member successor(
+      Member leaving, List<Member> otherVoters, List<MemberId> accused, MemberStatuses statuses) {
+    String risk =
+        "the new member would copy the data of " + leaving.name() + " during a CORRUPT alarm";
+    List<Member> unaccused =
+        otherVoters.stream().filter(voter -> !accused.contains(voter.id())).toList();
+    if (unaccused.isEmpty()) {
+      throw Refusals.of(
+          Code.CORRUPT,
+          MembershipChange.REPLACE,
+          risk
+              + ", and all other voters have an alarm. Compare the members' hashes, move the"
+              + " leadership to a member with intact data, and repeat the call");
+    }
+    return unaccused.stream()
+        .filter(voter -> statuses.of(voter).isPresent())
         .findFirst()
-        .ifPresentOrElse(
-            successor ->
-                MaintenanceClient.over(connection.including(members)).moveLeader(successor.id()),
+        .orElseThrow(
             () ->
-                log.warn(
-                    "the new member will copy the data of {} during a CORRUPT alarm, because no"
-                        + " other voter without an alarm responds. If that data is damaged, remove"
-                        + " the new member, move the leadership, and repeat the replacement",
-                    leaving.name()));
+                Refusals.of(
+                    Code.UNHEALTHY,
+                    MembershipChange.REPLACE,
+                    risk + ", and no other voter without an alarm responds"));
   }
 
   /**

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class MembershipChange implements AutoCloseable {
   private static final String PROMOTE = "member promote";
   private static final String REMOVE = "member remove";
-  private static final String REPLACE = "member replace";
+  static final String REPLACE = "member replace";
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 

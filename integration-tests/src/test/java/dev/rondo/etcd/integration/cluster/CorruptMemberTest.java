@@ -3,9 +3,12 @@ package dev.rondo.etcd.integration.cluster;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
@@ -168,15 +171,57 @@ class CorruptMemberTest {
   }
 
   @Test
-  void replaceKeepsTheLeaderAndWarnsIfAllOtherVotersHaveAnAlarm() {
+  void replaceRefusesToCopyTheLeaderIfAllOtherVotersHaveAnAlarm() {
     try (EtcdCluster cluster =
             EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       MemberId leader = MemberId.of(cluster.leader().id());
       cluster.followers().forEach(follower -> raiseAlarm(cluster, MemberId.of(follower.id())));
 
-      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, leader)).isEqualTo(leader);
-      assertThat(log.text()).contains("no other voter without an alarm responds");
+      assertThatThrownBy(() -> leaderWhenAMemberIsAdded(etcd, cluster, leader))
+          .isInstanceOfSatisfying(
+              EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CORRUPT))
+          .hasMessageContaining("all other voters have an alarm");
+      assertThat(etcd.cluster().list()).hasSize(3);
+
+      MemberId chosen = MemberId.of(cluster.followers().get(0).id());
+      etcd.maintenance().moveLeader(chosen);
+      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, leader)).isEqualTo(chosen);
+    }
+  }
+
+  @Test
+  void replaceWaitsForAVoterWithoutAnAlarmThatDoesNotRespond() {
+    try (EtcdCluster cluster =
+            EtcdBackend.any().cluster().members(3).proxied().flag(Replacements.LAX).start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      MemberId leader = MemberId.of(cluster.leader().id());
+      EtcdMember healthy = cluster.followers().get(1);
+      raiseAlarm(cluster, MemberId.of(cluster.followers().get(0).id()));
+      healthy.proxy().refuse();
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+
+      Replacements.awaitDelay(
+          cluster,
+          "no other voter without an alarm responds",
+          listener -> etcd.cluster().replace(leader, peerUrl, PATIENCE, listener));
+
+      assertThat(etcd.cluster().list()).hasSize(3);
+      healthy.proxy().heal();
+      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, leader))
+          .isEqualTo(MemberId.of(healthy.id()));
+    }
+  }
+
+  @Test
+  void replaceWarnsThatItCopiesTheOnlyMember() {
+    try (EtcdCluster cluster = EtcdBackend.any().cluster().flag(Replacements.LAX).start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      MemberId only = MemberId.of(cluster.leader().id());
+      raiseAlarm(cluster, only);
+
+      assertThat(leaderWhenAMemberIsAdded(etcd, cluster, only)).isEqualTo(only);
+      assertThat(log.text()).contains("the new member will copy the data of");
     }
   }
 
