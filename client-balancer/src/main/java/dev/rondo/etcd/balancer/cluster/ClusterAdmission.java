@@ -44,6 +44,9 @@ public final class ClusterAdmission {
 
     boolean isConnected();
 
+    /** Returns whether a member is connected that has not reported the loss of its leader. */
+    boolean mayHaveLeader();
+
     /** Returns the rejection, if the last attempt reached a member of another cluster. */
     Optional<ClusterIdMismatchException> rejection();
 
@@ -204,6 +207,9 @@ public final class ClusterAdmission {
     }
     List<? extends Connector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
+    if (others.stream().anyMatch(Connector::mayHaveLeader)) {
+      cluster.ledElsewhere(endpoint);
+    }
     if (others.stream().anyMatch(Connector::isConnected)) {
       return notOfTheOthers(report);
     }
@@ -233,6 +239,7 @@ public final class ClusterAdmission {
     for (Connector connector : connectors.values()) {
       if (connector.rejection().isPresent()
           && !cluster.origins().configured().contains(connector.endpoint())) {
+        cluster.ledElsewhere(connector.endpoint());
         cluster.removeWitness(connector.endpoint());
       }
     }
@@ -255,8 +262,7 @@ public final class ClusterAdmission {
     EndpointOrigins origins = cluster.origins();
     Map<Endpoint, Long> witnesses = cluster.witnesses();
     Optional<String> objection =
-        new NewClusterRules(
-                origins, witnesses, cluster.formerWitnesses(), agreeing, allowsNewCluster)
+        new NewClusterRules(origins, witnesses, cluster.alwaysForeign(), agreeing, allowsNewCluster)
             .objection();
     if (objection.isPresent()) {
       finalCheck = null;

@@ -39,6 +39,7 @@ public final class KnownCluster {
   private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
   private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
   private final Set<Endpoint> formerWitnesses = new HashSet<>();
+  private final Set<Endpoint> alwaysForeign = new HashSet<>();
 
   /** Returns the detector that sees the headers of all responses. */
   public RestoreDetector store() {
@@ -87,6 +88,7 @@ public final class KnownCluster {
   }
 
   synchronized void addWitness(Endpoint endpoint, long memberId) {
+    alwaysForeign.remove(endpoint);
     witnesses.remove(endpoint);
     witnesses.put(endpoint, memberId);
     if (witnesses.size() > MAX_WITNESSES) {
@@ -100,8 +102,16 @@ public final class KnownCluster {
     }
   }
 
-  synchronized Set<Endpoint> formerWitnesses() {
-    return Set.copyOf(formerWitnesses);
+  /** Records that an endpoint leads to another cluster while this cluster is working. */
+  synchronized void ledElsewhere(Endpoint endpoint) {
+    if (!witnesses.containsKey(endpoint) && !formerWitnesses.contains(endpoint)) {
+      alwaysForeign.add(endpoint);
+    }
+  }
+
+  /** Returns the endpoints that have {@linkplain #ledElsewhere led elsewhere}, and never here. */
+  synchronized Set<Endpoint> alwaysForeign() {
+    return Set.copyOf(alwaysForeign);
   }
 
   /** Returns the alarms that the members have last reported. */
@@ -151,6 +161,7 @@ public final class KnownCluster {
     if (clusterId != id) {
       witnesses.clear();
       formerWitnesses.clear();
+      alwaysForeign.clear();
       alarms = List.of();
     }
     id = clusterId;
@@ -167,6 +178,7 @@ public final class KnownCluster {
     }
     endpoints = List.copyOf(changed);
     formerWitnesses.retainAll(changed);
+    alwaysForeign.retainAll(changed);
     fragile.removeIf(member -> !changed.contains(member.endpoint()));
     areReadTxnsSafe = wasReached && fragile.isEmpty();
   }

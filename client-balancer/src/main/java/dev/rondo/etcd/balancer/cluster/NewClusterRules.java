@@ -16,15 +16,15 @@ import java.util.Set;
  *
  * @param witnesses the endpoints that have led to the old cluster, with the member that each
  *     reached
- * @param formerWitnesses the endpoints that were witnesses, but then led elsewhere while the old
- *     cluster was still working
+ * @param alwaysForeign the endpoints that have never led to the old cluster, and were seen to lead
+ *     elsewhere while the old cluster was working
  * @param agreeing the endpoints that report the new ID, with the member that each reaches
  * @param allowsNewCluster whether a majority is enough, or a single member
  */
 record NewClusterRules(
     EndpointOrigins origins,
     Map<Endpoint, Long> witnesses,
-    Set<Endpoint> formerWitnesses,
+    Set<Endpoint> alwaysForeign,
     Map<Endpoint, Long> agreeing,
     boolean allowsNewCluster) {
 
@@ -38,7 +38,9 @@ record NewClusterRules(
           "none of the SRV targets has led to the old cluster;"
               + " allowNewCluster lets DNS choose another cluster");
     }
-    return shortfall(deciding).or(() -> witnessShortfall(decidingWitnesses)).or(this::singleMember);
+    return shortfall(deciding)
+        .or(() -> witnessShortfall(decidingWitnesses))
+        .or(() -> singleMember(deciding));
   }
 
   /**
@@ -82,25 +84,29 @@ record NewClusterRules(
   }
 
   /**
-   * A foreign cluster can take over a single address by accident. A configured endpoint counts as
-   * the second member even if it is not a witness, because a client that starts while the quorum is
-   * lost may have reached only one member before the restore. A former witness counts too, because
-   * the hosts may have been restored one by one.
+   * A foreign cluster can take over a single address by accident, so a second member must agree.
+   * That member need not be behind a witness, because the client may have reached only one member
+   * before the restore, or the hosts may have been restored one by one.
    */
-  private Optional<String> singleMember() {
+  private Optional<String> singleMember(List<Endpoint> deciding) {
     List<Endpoint> trusted =
         agreeing.keySet().stream()
             .filter(
                 each ->
                     witnesses.containsKey(each)
-                        || formerWitnesses.contains(each)
-                        || origins.configured().contains(each))
+                        || origins.configured().contains(each)
+                        || (deciding.contains(each) && !alwaysForeign.contains(each)))
             .toList();
-    return allowsNewCluster || countMembers(trusted, agreeing) > 1
-        ? Optional.empty()
-        : Optional.of(
-            "only one member reports it, and only"
-                + " allowNewCluster lets a single endpoint change its cluster");
+    if (allowsNewCluster || countMembers(trusted, agreeing) > 1) {
+      return Optional.empty();
+    }
+    String ignored =
+        trusted.size() < agreeing.size()
+            ? " (advertised URLs that led elsewhere do not count)"
+            : "";
+    return Optional.of(
+        "only one member reports it%s, and only allowNewCluster lets a single endpoint change its cluster"
+            .formatted(ignored));
   }
 
   /** Counts a member with several URLs once. An endpoint whose member is unknown counts as one. */

@@ -112,6 +112,11 @@ public final class EndpointConnector
     return pool.isConnected();
   }
 
+  @Override
+  public boolean mayHaveLeader() {
+    return pool.members().stream().anyMatch(ConnectedMember::mayHaveLeader);
+  }
+
   /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
   public boolean isMisconfigured() {
     boolean waitsForHosts = context.channel().settings().dropIn() != null;
