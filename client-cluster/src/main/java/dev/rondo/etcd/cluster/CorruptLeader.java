@@ -2,14 +2,7 @@ package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.balancer.internal.Blocking;
-import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
-import dev.rondo.etcd.wire.AlarmRequest;
-import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
-import dev.rondo.etcd.wire.AlarmResponse;
-import dev.rondo.etcd.wire.AlarmType;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,14 +18,10 @@ final class CorruptLeader {
    * CORRUPT} alarm. The alarm need not name that member, because a corrupt leader accuses others.
    * Fails if the cluster has other voters, but none can safely take over.
    */
-  static void deposeIfLeaving(
-      Member leaving, List<Member> members, Calls calls, MemberConnection connection) {
-    List<MemberId> accused = accusedMembers(calls);
-    if (accused.isEmpty()) {
-      return;
-    }
+  static void deposeIfLeaving(Member leaving, List<Member> members, MemberConnection connection) {
+    // Asks the members now, because a new or idle client may not have seen the alarm yet.
     MemberStatuses statuses = connection.statuses(members);
-    if (!statuses.leader().equals(leaving.id())) {
+    if (!statuses.leader().equals(leaving.id()) || statuses.accusedOfCorruption().isEmpty()) {
       return;
     }
     List<Member> otherVoters =
@@ -44,12 +33,13 @@ final class CorruptLeader {
           leaving.name());
       return;
     }
-    Member successor = successor(leaving, otherVoters, accused, statuses);
+    Member successor = successor(leaving, otherVoters, statuses);
     MaintenanceClient.over(connection.including(members)).moveLeader(successor.id());
   }
 
   private static Member successor(
-      Member leaving, List<Member> otherVoters, List<MemberId> accused, MemberStatuses statuses) {
+      Member leaving, List<Member> otherVoters, MemberStatuses statuses) {
+    List<MemberId> accused = statuses.accusedOfCorruption();
     String risk =
         "the new member would copy the data of " + leaving.name() + " during a CORRUPT alarm";
     List<Member> unaccused =
@@ -71,19 +61,5 @@ final class CorruptLeader {
                     Code.UNHEALTHY,
                     MembershipChange.REPLACE,
                     risk + ", and no other voter without an alarm responds"));
-  }
-
-  /**
-   * Asks etcd for the members with a {@code CORRUPT} alarm. The alarms that the connection knows
-   * are not enough, because a new or idle client may not have seen an alarm yet.
-   */
-  private static List<MemberId> accusedMembers(Calls calls) {
-    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
-    return Blocking.await(
-            calls.call(Rpcs.Maintenance.ALARM_LIST, list, AlarmResponse::getAlarmsList))
-        .stream()
-        .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
-        .map(alarm -> MemberId.of(alarm.getMemberID()))
-        .toList();
   }
 }

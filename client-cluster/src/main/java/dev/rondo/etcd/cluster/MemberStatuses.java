@@ -2,7 +2,9 @@ package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
+import dev.rondo.etcd.wire.AlarmType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,20 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
   /** Returns the last log entry that any member knows to be committed. */
   long committedIndex() {
     return responses.values().stream().mapToLong(MemberStatus::raftIndex).max().orElse(0);
+  }
+
+  /**
+   * Returns the members for which etcd has raised a {@code CORRUPT} alarm. Ignores the status of a
+   * member without a leader, because that member may have missed the end of an alarm.
+   */
+  List<MemberId> accusedOfCorruption() {
+    return responses.values().stream()
+        .filter(status -> !status.leader().isNone())
+        .flatMap(status -> StatusAlarms.of(status.errors()).stream())
+        .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+        .map(alarm -> MemberId.of(alarm.getMemberID()))
+        .distinct()
+        .toList();
   }
 
   /** Returns the etcd versions of the members that have responded. */

@@ -40,7 +40,6 @@ final class MembershipChange implements AutoCloseable {
    */
   private static final Duration START_WAIT = Duration.ofSeconds(5);
 
-  private final Calls calls;
   private final Scheduler scheduler;
   private final MembershipHistory history;
   private final MemberConnection connection;
@@ -63,7 +62,6 @@ final class MembershipChange implements AutoCloseable {
       Supplier<Connection> connector,
       Consumer<? super MembershipEvent> listener) {
     this.cluster = cluster;
-    this.calls = calls;
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
     this.connection = new MemberConnection(connector, history);
@@ -130,8 +128,7 @@ final class MembershipChange implements AutoCloseable {
       history.addReplacement(old, peerUrl);
     }
     if (joining == null) {
-      leaving.ifPresent(
-          member -> CorruptLeader.deposeIfLeaving(member, members, calls, connection));
+      leaving.ifPresent(member -> CorruptLeader.deposeIfLeaving(member, members, connection));
       add(peerUrl, leaving, members);
       return Optional.empty();
     }

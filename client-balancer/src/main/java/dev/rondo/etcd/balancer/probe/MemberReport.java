@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.StatusResponse;
 import java.util.List;
@@ -41,7 +42,7 @@ public record MemberReport(
           status.getLeader(),
           status.getIsLearner(),
           status.getVersion(),
-          StatusAlarms.of(status));
+          StatusAlarms.of(status.getErrorsList()));
     }
     boolean isLearner = response.code() == Code.NOT_SUPPORTED_FOR_LEARNER;
     return response.message() != null || isLearner

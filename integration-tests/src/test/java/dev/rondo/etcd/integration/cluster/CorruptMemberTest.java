@@ -213,6 +213,22 @@ class CorruptMemberTest {
     }
   }
 
+  /** On etcd before 3.5.5, a member may not restart after a request for the alarm list. */
+  @Test
+  void replaceSendsNoRequestForTheAlarmList() {
+    RequestCounter lists = RequestCounter.ofCalls(MaintenanceGrpc.getAlarmMethod());
+    try (EtcdCluster cluster = EtcdBackend.any().cluster().flag(Replacements.LAX).start();
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(cluster.endpoints())
+                .grpc(GrpcTuning.builder().interceptor(lists).build())
+                .build()) {
+      leaderWhenAMemberIsAdded(etcd, cluster, MemberId.of(cluster.leader().id()));
+
+      assertThat(lists.count()).isZero();
+    }
+  }
+
   @Test
   void replaceWarnsThatItCopiesTheOnlyMember() {
     try (EtcdCluster cluster = EtcdBackend.any().cluster().flag(Replacements.LAX).start();

@@ -1,10 +1,9 @@
-package dev.rondo.etcd.balancer.probe;
+package dev.rondo.etcd.balancer.internal.alarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmType;
-import dev.rondo.etcd.wire.StatusResponse;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusAlarmsTest {
   private static List<AlarmMember> parse(String error) {
-    return StatusAlarms.of(StatusResponse.newBuilder().addErrors(error).build());
+    return StatusAlarms.of(List.of(error));
   }
 
   @ParameterizedTest

@@ -1,15 +1,14 @@
-package dev.rondo.etcd.balancer.probe;
+package dev.rondo.etcd.balancer.internal.alarm;
 
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmType;
-import dev.rondo.etcd.wire.StatusResponse;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the alarms from a member's status, where etcd lists them only as text. */
-final class StatusAlarms {
+public final class StatusAlarms {
   /**
    * An alarm in protobuf's text format, such as {@code memberID:42 alarm:CORRUPT}. That format
    * omits the ID 0, and its spacing differs between etcd builds.
@@ -23,8 +22,8 @@ final class StatusAlarms {
   private StatusAlarms() {}
 
   /** Ignores the other errors in the status, and alarm types that this client does not know. */
-  static List<AlarmMember> of(StatusResponse status) {
-    return status.getErrorsList().stream()
+  public static List<AlarmMember> of(List<String> statusErrors) {
+    return statusErrors.stream()
         .map(ALARM::matcher)
         .filter(Matcher::matches)
         .limit(MAX_ALARMS)
