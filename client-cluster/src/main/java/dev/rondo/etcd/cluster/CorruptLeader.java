@@ -16,11 +16,16 @@ final class CorruptLeader {
   /**
    * Moves the leadership away from the member that is being replaced, if etcd has raised a {@code
    * CORRUPT} alarm. The alarm need not name that member, because a corrupt leader accuses others.
-   * Fails if the cluster has other voters, but none can safely take over.
+   * Fails if the leader is unknown, or if the cluster has other voters but none can safely take
+   * over.
    */
   static void deposeIfLeaving(Member leaving, List<Member> members, MemberConnection connection) {
     // Asks the members now, because a new or idle client may not have seen the alarm yet.
-    MemberStatuses statuses = connection.statuses(members);
+    MemberStatuses statuses = connection.statuses(members).withLeader();
+    if (statuses.leader().isNone()) {
+      throw Refusals.of(
+          Code.NO_LEADER, MembershipChange.REPLACE, "no member that responds has a leader");
+    }
     if (!statuses.leader().equals(leaving.id()) || statuses.accusedOfCorruption().isEmpty()) {
       return;
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class MemberConnection implements AutoCloseable {
   /** After this time without a response, a member counts as down. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
+  private final Supplier<List<Endpoint>> clientEndpoints;
   private final Supplier<Connection> connector;
   private final MembershipHistory history;
   private @Nullable Connection connection; // null until the first member list is known
@@ -37,10 +39,15 @@ final class MemberConnection implements AutoCloseable {
   /**
    * Creates an object that connects on first use.
    *
+   * @param clientEndpoints returns the current endpoints of the client
    * @param connector opens another connection to the endpoints of the client
    * @param history records which members have responded
    */
-  MemberConnection(Supplier<Connection> connector, MembershipHistory history) {
+  MemberConnection(
+      Supplier<List<Endpoint>> clientEndpoints,
+      Supplier<Connection> connector,
+      MembershipHistory history) {
+    this.clientEndpoints = clientEndpoints;
     this.history = history;
     this.connector = connector;
   }
@@ -57,7 +64,10 @@ final class MemberConnection implements AutoCloseable {
     return status.lastFailure().filter(why -> why.code() == Code.CLUSTER_ID_MISMATCH).isPresent();
   }
 
-  /** Adds the URLs that these members advertise, and returns the connection. */
+  /**
+   * Adds the URLs that these members advertise, and returns the connection. Also adds new endpoints
+   * of the client, which a listener may have given it for a new member.
+   */
   Connection including(List<Member> members) {
     if (connection == null) {
       connection = connector.get();
@@ -70,7 +80,8 @@ final class MemberConnection implements AutoCloseable {
     Stream<Endpoint> advertised =
         members.stream().map(Member::clientUrls).flatMap(List::stream).map(Endpoint::parse);
     connection.replaceEndpoints(
-        Stream.concat(known.stream(), advertised)
+        Stream.of(known.stream(), clientEndpoints.get().stream(), advertised)
+            .flatMap(Function.identity())
             .filter(endpoint -> endpoint.scheme() == known.get(0).scheme())
             .distinct()
             .map(Endpoint::toString)

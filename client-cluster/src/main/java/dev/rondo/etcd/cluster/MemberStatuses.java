@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import dev.rondo.etcd.wire.AlarmType;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,13 +43,16 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
     return responses.values().stream().mapToLong(MemberStatus::raftIndex).max().orElse(0);
   }
 
-  /**
-   * Returns the members for which etcd has raised a {@code CORRUPT} alarm. Ignores the status of a
-   * member without a leader, because that member may have missed the end of an alarm.
-   */
+  /** Drops the responses of members without a leader, which may be partitioned from the cluster. */
+  MemberStatuses withLeader() {
+    Map<MemberId, MemberStatus> led = new HashMap<>(responses);
+    led.values().removeIf(status -> status.leader().isNone());
+    return new MemberStatuses(members, led);
+  }
+
+  /** Returns the members for which etcd has raised a {@code CORRUPT} alarm. */
   List<MemberId> accusedOfCorruption() {
     return responses.values().stream()
-        .filter(status -> !status.leader().isNone())
         .flatMap(status -> StatusAlarms.of(status.errors()).stream())
         .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
         .map(alarm -> MemberId.of(alarm.getMemberID()))

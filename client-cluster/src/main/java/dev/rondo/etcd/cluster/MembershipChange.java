@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -54,17 +55,19 @@ final class MembershipChange implements AutoCloseable {
    * Creates a change.
    *
    * @param calls the calls of {@code cluster}
+   * @param endpoints returns the current endpoints of the client
    * @param connector opens another connection to the endpoints of the client
    */
   MembershipChange(
       ClusterClient cluster,
       Calls calls,
+      Supplier<List<Endpoint>> endpoints,
       Supplier<Connection> connector,
       Consumer<? super MembershipEvent> listener) {
     this.cluster = cluster;
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
-    this.connection = new MemberConnection(connector, history);
+    this.connection = new MemberConnection(endpoints, connector, history);
     this.votes = new VoteCheck(connection, history);
     this.listener = listener;
   }

@@ -213,6 +213,35 @@ class CorruptMemberTest {
     }
   }
 
+  /** The login of the replacement's own connection takes longer than its first status requests. */
+  @Test
+  @FullRun.Scenarios
+  void replaceAddsNoMemberBeforeItKnowsTheLeader() {
+    try (EtcdCluster cluster =
+        EtcdBackend.ofVersion("3.6.8")
+            .cluster()
+            .members(3)
+            .flag(Replacements.LAX)
+            .flag("--bcrypt-cost=15")
+            .start()) {
+      MemberId corrupt = MemberId.of(cluster.leader().id());
+      cluster.etcdctl("--command-timeout=60s", "user", "add", "root:secret");
+      cluster.etcdctl("user", "grant-role", "root", "root");
+      raiseAlarm(cluster, corrupt);
+      cluster.etcdctl("auth", "enable");
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+      try (Etcd etcd =
+          Etcd.builder().endpoints(cluster.endpoints()).user("root", "secret").build()) {
+        Replacements.interrupt(
+            cluster,
+            MemberAdded.class::isInstance,
+            listener -> etcd.cluster().replace(corrupt, peerUrl, Duration.ofSeconds(90), listener));
+
+        assertThat(etcd.maintenance().statusOfMember(corrupt).isLeader()).isFalse();
+      }
+    }
+  }
+
   /** On etcd before 3.5.5, a member may not restart after a request for the alarm list. */
   @Test
   void replaceSendsNoRequestForTheAlarmList() {

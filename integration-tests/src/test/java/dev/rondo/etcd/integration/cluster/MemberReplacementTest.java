@@ -132,6 +132,37 @@ class MemberReplacementTest {
     }
   }
 
+  /** Behind NAT, the client reaches the members at other addresses than they advertise. */
+  @Test
+  void anEndpointThatTheListenerAddsIsUsedToReachTheNewMember() {
+    try (EtcdCluster cluster =
+            backend.cluster().members(3).proxied().flag(Replacements.LAX).start();
+        Etcd etcd = Etcd.builder().endpoints(directEndpoints(cluster)).build()) {
+      MemberId old = id(cluster.followers().get(0));
+      cluster.members().forEach(member -> member.proxy().refuse());
+      Consumer<MembershipEvent> addingTheEndpoint =
+          event -> {
+            if (event instanceof MemberAdded) {
+              cluster.member(3).proxy().refuse();
+              etcd.connection().replaceEndpoints(directEndpoints(cluster));
+            }
+          };
+
+      etcd.cluster()
+          .replace(
+              old,
+              URI.create(cluster.newPeerUrl()),
+              LONG_WAIT,
+              operator(cluster).andThen(addingTheEndpoint));
+
+      assertThat(steps()).containsExactly("MemberAdded", "Promoted", "Removed");
+    }
+  }
+
+  private static List<String> directEndpoints(EtcdCluster cluster) {
+    return cluster.members().stream().map(EtcdMember::directEndpoint).toList();
+  }
+
   @Test
   void aDeadMemberIsReplaced() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
