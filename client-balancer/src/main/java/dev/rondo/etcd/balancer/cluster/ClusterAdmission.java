@@ -207,9 +207,7 @@ public final class ClusterAdmission {
     }
     List<? extends Connector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
-    if (others.stream().anyMatch(Connector::mayHaveLeader)) {
-      cluster.ledElsewhere(endpoint);
-    }
+    recordOtherCluster(endpoint, report.clusterId());
     if (others.stream().anyMatch(Connector::isConnected)) {
       return notOfTheOthers(report);
     }
@@ -239,9 +237,16 @@ public final class ClusterAdmission {
     for (Connector connector : connectors.values()) {
       if (connector.rejection().isPresent()
           && !cluster.origins().configured().contains(connector.endpoint())) {
-        cluster.ledElsewhere(connector.endpoint());
+        recordOtherCluster(connector.endpoint(), connector.rejection().orElseThrow().clusterId());
         cluster.removeWitness(connector.endpoint());
       }
+    }
+  }
+
+  /** Ignores another ID while the old cluster has no leader, because a restore may be under way. */
+  private void recordOtherCluster(Endpoint endpoint, long otherClusterId) {
+    if (connectors.values().stream().anyMatch(Connector::mayHaveLeader)) {
+      cluster.ledElsewhere(endpoint, otherClusterId);
     }
   }
 
@@ -262,7 +267,13 @@ public final class ClusterAdmission {
     EndpointOrigins origins = cluster.origins();
     Map<Endpoint, Long> witnesses = cluster.witnesses();
     Optional<String> objection =
-        new NewClusterRules(origins, witnesses, cluster.alwaysForeign(), agreeing, allowsNewCluster)
+        new NewClusterRules(
+                origins,
+                witnesses,
+                cluster.formerWitnesses(),
+                agreeing,
+                cluster.isForeign(clusterId),
+                allowsNewCluster)
             .objection();
     if (objection.isPresent()) {
       finalCheck = null;

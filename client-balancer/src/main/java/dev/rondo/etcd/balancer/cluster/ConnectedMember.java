@@ -135,11 +135,6 @@ public final class ConnectedMember
     return latest != null && latest.leaderId() != 0;
   }
 
-  /** Returns whether the member has a leader, or does not tell this user. */
-  public boolean mayHaveLeader() {
-    return hasLeader() || !hasLeaderInfo();
-  }
-
   @Override
   public void onStatusDenied() {
     isStatusDenied = true;

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class KnownCluster {
   private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
   private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
   private final Set<Endpoint> formerWitnesses = new HashSet<>();
-  private final Set<Endpoint> alwaysForeign = new HashSet<>();
+  private final Map<Endpoint, Long> foreignIds = new HashMap<>(); // of those that never led here
 
   /** Returns the detector that sees the headers of all responses. */
   public RestoreDetector store() {
@@ -88,7 +89,7 @@ public final class KnownCluster {
   }
 
   synchronized void addWitness(Endpoint endpoint, long memberId) {
-    alwaysForeign.remove(endpoint);
+    foreignIds.remove(endpoint);
     witnesses.remove(endpoint);
     witnesses.put(endpoint, memberId);
     if (witnesses.size() > MAX_WITNESSES) {
@@ -102,16 +103,25 @@ public final class KnownCluster {
     }
   }
 
-  /** Records that an endpoint leads to another cluster while this cluster is working. */
-  synchronized void ledElsewhere(Endpoint endpoint) {
+  synchronized Set<Endpoint> formerWitnesses() {
+    return Set.copyOf(formerWitnesses);
+  }
+
+  /**
+   * Records that an endpoint leads to another cluster while this cluster is working. If the
+   * endpoint has ever led to this cluster, its host may be the first one to be restored.
+   */
+  synchronized void ledElsewhere(Endpoint endpoint, long clusterId) {
     if (!witnesses.containsKey(endpoint) && !formerWitnesses.contains(endpoint)) {
-      alwaysForeign.add(endpoint);
+      foreignIds.put(endpoint, clusterId);
     }
   }
 
-  /** Returns the endpoints that have {@linkplain #ledElsewhere led elsewhere}, and never here. */
-  synchronized Set<Endpoint> alwaysForeign() {
-    return Set.copyOf(alwaysForeign);
+  /**
+   * Returns whether an endpoint that has never led here {@linkplain #ledElsewhere led} to this ID.
+   */
+  synchronized boolean isForeign(long clusterId) {
+    return foreignIds.containsValue(clusterId);
   }
 
   /** Returns the alarms that the members have last reported. */
@@ -161,7 +171,7 @@ public final class KnownCluster {
     if (clusterId != id) {
       witnesses.clear();
       formerWitnesses.clear();
-      alwaysForeign.clear();
+      foreignIds.clear();
       alarms = List.of();
     }
     id = clusterId;
@@ -178,7 +188,7 @@ public final class KnownCluster {
     }
     endpoints = List.copyOf(changed);
     formerWitnesses.retainAll(changed);
-    alwaysForeign.retainAll(changed);
+    foreignIds.keySet().retainAll(changed);
     fragile.removeIf(member -> !changed.contains(member.endpoint()));
     areReadTxnsSafe = wasReached && fragile.isEmpty();
   }

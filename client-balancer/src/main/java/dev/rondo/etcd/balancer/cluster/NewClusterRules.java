@@ -16,16 +16,19 @@ import java.util.Set;
  *
  * @param witnesses the endpoints that have led to the old cluster, with the member that each
  *     reached
- * @param alwaysForeign the endpoints that have never led to the old cluster, and were seen to lead
- *     elsewhere while the old cluster was working
+ * @param formerWitnesses the endpoints that were witnesses, but then led elsewhere while the old
+ *     cluster was still working
  * @param agreeing the endpoints that report the new ID, with the member that each reaches
+ * @param wasSeenAsForeign whether an endpoint that never led to the old cluster has reported the
+ *     new ID while the old cluster was still working
  * @param allowsNewCluster whether a majority is enough, or a single member
  */
 record NewClusterRules(
     EndpointOrigins origins,
     Map<Endpoint, Long> witnesses,
-    Set<Endpoint> alwaysForeign,
+    Set<Endpoint> formerWitnesses,
     Map<Endpoint, Long> agreeing,
+    boolean wasSeenAsForeign,
     boolean allowsNewCluster) {
 
   /** Returns why the client must not switch yet, or nothing if enough endpoints agree. */
@@ -95,14 +98,15 @@ record NewClusterRules(
                 each ->
                     witnesses.containsKey(each)
                         || origins.configured().contains(each)
-                        || (deciding.contains(each) && !alwaysForeign.contains(each)))
+                        || (deciding.contains(each)
+                            && (formerWitnesses.contains(each) || !wasSeenAsForeign)))
             .toList();
     if (allowsNewCluster || countMembers(trusted, agreeing) > 1) {
       return Optional.empty();
     }
     String ignored =
         trusted.size() < agreeing.size()
-            ? " (advertised URLs that led elsewhere do not count)"
+            ? " (advertised URLs that may belong to a foreign cluster do not count)"
             : "";
     return Optional.of(
         "only one member reports it%s, and only allowNewCluster lets a single endpoint change its cluster"

@@ -114,7 +114,8 @@ public final class EndpointConnector
 
   @Override
   public boolean mayHaveLeader() {
-    return pool.members().stream().anyMatch(ConnectedMember::mayHaveLeader);
+    return pool.members().stream()
+        .anyMatch(member -> !member.connection().health().isLastWordLeaderless());
   }
 
   /** Returns whether the last attempt has failed for a reason that waiting does not mend. */

@@ -268,6 +268,11 @@ public final class MemberHealth {
     return confirmations.isLeaderless();
   }
 
+  /** As {@link #isLeaderless}, but however long ago the member has said so. */
+  public boolean isLastWordLeaderless() {
+    return confirmations.isLastWordLeaderless();
+  }
+
   /** Returns whether the connection leads to a balancer of requests. */
   public boolean isBalancer() {
     return isBalancer;

@@ -85,13 +85,16 @@ class AdvertisedUrlsTest {
   }
 
   @Test
-  void urlsThatWereAlwaysForeignDoNotConfirmATakeoverOfTheLastOne() {
+  void anIdThatWasSeenAsForeignIsNotConfirmedByAUrlThatWasUnreachable() {
     try (EtcdCluster foreign = backend.cluster().members(3).start()) {
       redirect(cluster.member(0).proxy(), foreign.member(0));
-      redirect(cluster.member(1).proxy(), foreign.member(1));
+      cluster.member(1).proxy().refuse();
       try (Etcd client = connect(cluster.member(2).endpoint())) {
-        await().until(() -> mismatches(client).count() == 2);
+        await().until(() -> mismatches(client).count() == 1);
 
+        cluster.member(2).proxy().refuse();
+        await().until(() -> client.connection().outageReason().isPresent());
+        redirect(cluster.member(1).proxy(), foreign.member(1));
         redirect(cluster.member(2).proxy(), foreign.member(2));
 
         assertRefusesToSwitch(client);
