@@ -143,7 +143,17 @@ public final class RepeatingProxy implements AutoCloseable {
         ClientInterceptors.intercept(
             members.get(Math.floorMod(turn.getAndIncrement(), members.size())),
             MetadataUtils.newAttachHeadersInterceptor(headers));
-    return ClientCalls.blockingUnaryCall(member, method, CallOptions.DEFAULT, request);
+    try {
+      return ClientCalls.blockingUnaryCall(member, method, CallOptions.DEFAULT, request);
+    } catch (StatusRuntimeException e) {
+      // grpc-java reports some broken connections as UNKNOWN. A service mesh reports UNAVAILABLE.
+      throw e.getCause() instanceof IOException broken
+          ? Status.UNAVAILABLE
+              .withDescription("the connection to the member broke")
+              .withCause(broken)
+              .asRuntimeException()
+          : e;
+    }
   }
 
   private final class AllMethods extends HandlerRegistry {
