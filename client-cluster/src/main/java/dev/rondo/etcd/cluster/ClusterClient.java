@@ -195,7 +195,7 @@ public class ClusterClient {
     requireNonNull(learner, "learner");
     requireNonNull(timeout, "timeout");
     requireNonNull(listener, "listener");
-    try (var change = new MembershipChange(this, calls, endpoints, connector, listener)) {
+    try (var change = new MembershipChange(this, calls, connector, listener)) {
       return change.promoteWhenInSync(learner, timeout);
     }
   }
@@ -245,7 +245,7 @@ public class ClusterClient {
     requireNonNull(peerUrl, "peerUrl");
     requireNonNull(timeout, "timeout");
     requireNonNull(listener, "listener");
-    try (var change = new MembershipChange(this, calls, endpoints, connector, listener)) {
+    try (var change = new MembershipChange(this, calls, connector, listener)) {
       return change.replace(old, peerUrl, timeout);
     }
   }

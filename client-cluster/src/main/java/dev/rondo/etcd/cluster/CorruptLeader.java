@@ -8,10 +8,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a replacement from copying damaged data. A new member gets its data from the leader. */
-final class CorruptLeader {
+final class CorruptLeader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
-  private CorruptLeader() {}
+  private final MemberConnection connection;
+
+  /**
+   * Creates a check.
+   *
+   * @param connection is used by this check only. The later steps open their connection after
+   *     {@link MemberAdded}, because the listener may change the client's endpoints or
+   *     certificates.
+   */
+  CorruptLeader(MemberConnection connection) {
+    this.connection = connection;
+  }
 
   /**
    * Moves the leadership away from the member that is being replaced, if etcd has raised a {@code
@@ -19,7 +30,12 @@ final class CorruptLeader {
    * Fails if the leader is unknown, or if the cluster has other voters but none can safely take
    * over.
    */
-  static void deposeIfLeaving(Member leaving, List<Member> members, MemberConnection connection) {
+  void deposeIfLeaving(Member leaving, List<Member> members) {
+    checkAndDepose(leaving, members);
+    connection.close(); // but not after a failure, because a slow login must be able to finish
+  }
+
+  private void checkAndDepose(Member leaving, List<Member> members) {
     // Asks the members now, because a new or idle client may not have seen the alarm yet.
     MemberStatuses statuses = connection.statuses(members).withLeader();
     if (statuses.leader().isNone()) {
@@ -66,5 +82,10 @@ final class CorruptLeader {
                     Code.UNHEALTHY,
                     MembershipChange.REPLACE,
                     risk + ", and no other voter without an alarm responds"));
+  }
+
+  @Override
+  public void close() {
+    connection.close();
   }
 }

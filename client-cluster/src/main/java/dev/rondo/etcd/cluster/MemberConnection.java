@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The separate connection of one {@link MembershipChange}. It has the client's endpoints and the
+ * A separate connection for one {@link MembershipChange}. It has the client's endpoints and the
  * URLs that the members advertise, so it also reaches members that the application does not use.
  *
  * <p>The advertised URLs may lead to another cluster from here, and would then outvote the client's
@@ -30,7 +29,6 @@ final class MemberConnection implements AutoCloseable {
   /** After this time without a response, a member counts as down. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Supplier<List<Endpoint>> clientEndpoints;
   private final Supplier<Connection> connector;
   private final MembershipHistory history;
   private @Nullable Connection connection; // null until the first member list is known
@@ -39,15 +37,10 @@ final class MemberConnection implements AutoCloseable {
   /**
    * Creates an object that connects on first use.
    *
-   * @param clientEndpoints returns the current endpoints of the client
    * @param connector opens another connection to the endpoints of the client
    * @param history records which members have responded
    */
-  MemberConnection(
-      Supplier<List<Endpoint>> clientEndpoints,
-      Supplier<Connection> connector,
-      MembershipHistory history) {
-    this.clientEndpoints = clientEndpoints;
+  MemberConnection(Supplier<Connection> connector, MembershipHistory history) {
     this.history = history;
     this.connector = connector;
   }
@@ -64,10 +57,7 @@ final class MemberConnection implements AutoCloseable {
     return status.lastFailure().filter(why -> why.code() == Code.CLUSTER_ID_MISMATCH).isPresent();
   }
 
-  /**
-   * Adds the URLs that these members advertise, and returns the connection. Also adds new endpoints
-   * of the client, which a listener may have given it for a new member.
-   */
+  /** Adds the URLs that these members advertise, and returns the connection. */
   Connection including(List<Member> members) {
     if (connection == null) {
       connection = connector.get();
@@ -80,8 +70,7 @@ final class MemberConnection implements AutoCloseable {
     Stream<Endpoint> advertised =
         members.stream().map(Member::clientUrls).flatMap(List::stream).map(Endpoint::parse);
     connection.replaceEndpoints(
-        Stream.of(known.stream(), clientEndpoints.get().stream(), advertised)
-            .flatMap(Function.identity())
+        Stream.concat(known.stream(), advertised)
             .filter(endpoint -> endpoint.scheme() == known.get(0).scheme())
             .distinct()
             .map(Endpoint::toString)
@@ -111,10 +100,15 @@ final class MemberConnection implements AutoCloseable {
     return new MemberStatuses(members, statuses);
   }
 
+  /**
+   * Closes the connection. A later use opens a new one, with the client's settings at that time.
+   */
   @Override
   public void close() {
     if (connection != null) {
       connection.close();
+      connection = null;
+      hasChosenCluster = false;
     }
   }
 }

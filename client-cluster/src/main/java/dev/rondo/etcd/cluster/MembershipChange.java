@@ -5,7 +5,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -44,6 +43,7 @@ final class MembershipChange implements AutoCloseable {
   private final Scheduler scheduler;
   private final MembershipHistory history;
   private final MemberConnection connection;
+  private final CorruptLeader corruptLeader;
   private final VoteCheck votes;
   private final Consumer<? super MembershipEvent> listener;
   private final MembershipSteps steps = new MembershipSteps(this::notify);
@@ -55,19 +55,18 @@ final class MembershipChange implements AutoCloseable {
    * Creates a change.
    *
    * @param calls the calls of {@code cluster}
-   * @param endpoints returns the current endpoints of the client
    * @param connector opens another connection to the endpoints of the client
    */
   MembershipChange(
       ClusterClient cluster,
       Calls calls,
-      Supplier<List<Endpoint>> endpoints,
       Supplier<Connection> connector,
       Consumer<? super MembershipEvent> listener) {
     this.cluster = cluster;
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
-    this.connection = new MemberConnection(endpoints, connector, history);
+    this.connection = new MemberConnection(connector, history);
+    this.corruptLeader = new CorruptLeader(new MemberConnection(connector, history));
     this.votes = new VoteCheck(connection, history);
     this.listener = listener;
   }
@@ -131,11 +130,14 @@ final class MembershipChange implements AutoCloseable {
       history.addReplacement(old, peerUrl);
     }
     if (joining == null) {
-      leaving.ifPresent(member -> CorruptLeader.deposeIfLeaving(member, members, connection));
+      leaving.ifPresent(member -> corruptLeader.deposeIfLeaving(member, members));
       add(peerUrl, leaving, members);
       return Optional.empty();
     }
-    if (!joining.isStarted() && isStartOverdue) {
+    if (!joining.isStarted() && isStartOverdue && !steps.isReported(StepKind.ADD)) {
+      if (joining.isLearner()) { // a voter must start even without a leader, to restore the quorum
+        leaving.ifPresent(member -> corruptLeader.deposeIfLeaving(member, members));
+      }
       steps.reportOnce(StepKind.ADD, new MemberAdded(joining, members));
     }
     if (joining.isLearner()) {
@@ -345,6 +347,7 @@ final class MembershipChange implements AutoCloseable {
 
   @Override
   public void close() {
+    corruptLeader.close();
     connection.close();
   }
 }

@@ -59,6 +59,10 @@ final class MembershipSteps {
         (kind, event) -> event.apply(members).ifPresent(shown -> reportOnce(kind, shown)));
   }
 
+  boolean isReported(StepKind kind) {
+    return reported.contains(kind);
+  }
+
   /** Reports a step, unless this change has reported it already. */
   void reportOnce(StepKind kind, MembershipEvent event) {
     if (reported.add(kind)) {

@@ -242,6 +242,25 @@ class CorruptMemberTest {
     }
   }
 
+  @Test
+  void aResumedReplacementMovesTheLeadershipBeforeItAsksForTheNewServer() {
+    try (EtcdCluster cluster =
+            EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      MemberId corrupt = MemberId.of(cluster.leader().id());
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+      etcd.cluster().addLearner(peerUrl);
+      raiseAlarm(cluster, corrupt);
+
+      Replacements.interrupt(
+          cluster,
+          MemberAdded.class::isInstance,
+          listener -> etcd.cluster().replace(corrupt, peerUrl, PATIENCE, listener));
+
+      assertThat(MemberId.of(cluster.awaitLeader().id())).isNotEqualTo(corrupt);
+    }
+  }
+
   /** On etcd before 3.5.5, a member may not restart after a request for the alarm list. */
   @Test
   void replaceSendsNoRequestForTheAlarmList() {
