@@ -268,12 +268,7 @@ public final class ClusterAdmission {
     Map<Endpoint, Long> witnesses = cluster.witnesses();
     Optional<String> objection =
         new NewClusterRules(
-                origins,
-                witnesses,
-                cluster.formerWitnesses(),
-                agreeing,
-                cluster.isForeign(clusterId),
-                allowsNewCluster)
+                origins, witnesses, cluster.suspects(clusterId), agreeing, allowsNewCluster)
             .objection();
     if (objection.isPresent()) {
       finalCheck = null;

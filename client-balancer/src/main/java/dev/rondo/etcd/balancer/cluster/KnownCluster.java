@@ -5,13 +5,13 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +25,9 @@ public final class KnownCluster {
 
   /** Limits the memory for endpoints that DNS or the member list has replaced over the years. */
   private static final int MAX_WITNESSES = 1_000;
+
+  /** Limits the memory for a broken server that reports another cluster ID each time. */
+  private static final int MAX_FOREIGN_IDS = 1_000;
 
   private final RestoreDetector store = new RestoreDetector();
   private volatile LeaderTracker leader = new LeaderTracker();
@@ -40,7 +43,8 @@ public final class KnownCluster {
   private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
   private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
   private final Set<Endpoint> formerWitnesses = new HashSet<>();
-  private final Map<Endpoint, Long> foreignIds = new HashMap<>(); // of those that never led here
+  private final Set<Endpoint> alwaysForeign = new HashSet<>();
+  private final Set<Long> foreignIds = new HashSet<>();
 
   /** Returns the detector that sees the headers of all responses. */
   public RestoreDetector store() {
@@ -89,7 +93,7 @@ public final class KnownCluster {
   }
 
   synchronized void addWitness(Endpoint endpoint, long memberId) {
-    foreignIds.remove(endpoint);
+    alwaysForeign.remove(endpoint);
     witnesses.remove(endpoint);
     witnesses.put(endpoint, memberId);
     if (witnesses.size() > MAX_WITNESSES) {
@@ -103,25 +107,33 @@ public final class KnownCluster {
     }
   }
 
-  synchronized Set<Endpoint> formerWitnesses() {
-    return Set.copyOf(formerWitnesses);
-  }
-
   /**
-   * Records that an endpoint leads to another cluster while this cluster is working. If the
-   * endpoint has ever led to this cluster, its host may be the first one to be restored.
+   * Records that an endpoint leads to another cluster while this cluster is working. Ignores an
+   * endpoint that once led to this cluster, because its host may be the first one to be restored.
    */
   synchronized void ledElsewhere(Endpoint endpoint, long clusterId) {
-    if (!witnesses.containsKey(endpoint) && !formerWitnesses.contains(endpoint)) {
-      foreignIds.put(endpoint, clusterId);
+    if (hasNeverLedHere(endpoint)) {
+      alwaysForeign.add(endpoint);
+      if (foreignIds.size() < MAX_FOREIGN_IDS) {
+        foreignIds.add(clusterId);
+      }
     }
   }
 
   /**
-   * Returns whether an endpoint that has never led here {@linkplain #ledElsewhere led} to this ID.
+   * Returns the endpoints that are suspected of leading to a foreign cluster if they report this
+   * ID. They have never led to this cluster, and either the endpoint or the ID was recorded by
+   * {@link #ledElsewhere}.
    */
-  synchronized boolean isForeign(long clusterId) {
-    return foreignIds.containsValue(clusterId);
+  synchronized Set<Endpoint> suspects(long clusterId) {
+    return endpoints.stream()
+        .filter(this::hasNeverLedHere)
+        .filter(each -> alwaysForeign.contains(each) || foreignIds.contains(clusterId))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private boolean hasNeverLedHere(Endpoint endpoint) {
+    return !witnesses.containsKey(endpoint) && !formerWitnesses.contains(endpoint);
   }
 
   /** Returns the alarms that the members have last reported. */
@@ -171,6 +183,7 @@ public final class KnownCluster {
     if (clusterId != id) {
       witnesses.clear();
       formerWitnesses.clear();
+      alwaysForeign.clear();
       foreignIds.clear();
       alarms = List.of();
     }
@@ -188,7 +201,7 @@ public final class KnownCluster {
     }
     endpoints = List.copyOf(changed);
     formerWitnesses.retainAll(changed);
-    foreignIds.keySet().retainAll(changed);
+    alwaysForeign.retainAll(changed);
     fragile.removeIf(member -> !changed.contains(member.endpoint()));
     areReadTxnsSafe = wasReached && fragile.isEmpty();
   }

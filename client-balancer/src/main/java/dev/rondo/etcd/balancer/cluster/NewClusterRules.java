@@ -16,19 +16,16 @@ import java.util.Set;
  *
  * @param witnesses the endpoints that have led to the old cluster, with the member that each
  *     reached
- * @param formerWitnesses the endpoints that were witnesses, but then led elsewhere while the old
- *     cluster was still working
+ * @param suspects the endpoints that {@linkplain KnownCluster#suspects may lead to a foreign
+ *     cluster}
  * @param agreeing the endpoints that report the new ID, with the member that each reaches
- * @param wasSeenAsForeign whether an endpoint that never led to the old cluster has reported the
- *     new ID while the old cluster was still working
  * @param allowsNewCluster whether a majority is enough, or a single member
  */
 record NewClusterRules(
     EndpointOrigins origins,
     Map<Endpoint, Long> witnesses,
-    Set<Endpoint> formerWitnesses,
+    Set<Endpoint> suspects,
     Map<Endpoint, Long> agreeing,
-    boolean wasSeenAsForeign,
     boolean allowsNewCluster) {
 
   /** Returns why the client must not switch yet, or nothing if enough endpoints agree. */
@@ -98,8 +95,7 @@ record NewClusterRules(
                 each ->
                     witnesses.containsKey(each)
                         || origins.configured().contains(each)
-                        || (deciding.contains(each)
-                            && (formerWitnesses.contains(each) || !wasSeenAsForeign)))
+                        || (deciding.contains(each) && !suspects.contains(each)))
             .toList();
     if (allowsNewCluster || countMembers(trusted, agreeing) > 1) {
       return Optional.empty();

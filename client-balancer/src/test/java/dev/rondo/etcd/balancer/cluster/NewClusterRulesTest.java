@@ -23,30 +23,30 @@ class NewClusterRulesTest {
       delimiter = '|',
       textBlock =
           """
-          case                                | configured | advertised | DNS   | witnesses   | former | agreeing | foreign | by default | if allowed
-          a restore                           | a b c      | ''         | false | a1 b2 c3    | ''     | a4 b5 c6 | false   | true       | true
-          one member is still down            | a b c      | ''         | false | a1 b2 c3    | ''     | a4 b5    | false   | false      | true
-          one address is taken over           | a b c      | ''         | false | a1 b2 c3    | ''     | a4       | false   | false      | false
-          the only endpoint                   | a          | ''         | false | a1          | ''     | a4       | false   | false      | true
-          one member was reached before       | a b c      | ''         | false | a1          | ''     | a4 b5 c6 | false   | true       | true
-          two endpoints were always foreign   | a b c      | ''         | false | a1          | ''     | b5 c6    | true    | false      | false
-          one member under two URLs           | a b        | ''         | false | a1 b1       | ''     | a4 b4    | false   | false      | true
-          its two URLs against another member | a b c      | ''         | false | a1 b1 c2    | ''     | a4 b4    | false   | false      | false
-          a dead member had two URLs          | a b c d    | ''         | false | a1 b1 c2 d3 | ''     | c5 d6    | false   | false      | true
-          servers without member IDs          | a b        | ''         | false | a0 b0       | ''     | a0 b0    | false   | true       | true
-          a configured endpoint was retired   | a b        | b c        | false | a1 b2 c3    | ''     | b5 c6    | false   | true       | true
-          advertised URLs were always foreign | t          | a b c      | false | t1          | ''     | a4 b5 c6 | true    | false      | false
-          and then the tunnel is taken over   | t          | a b c      | false | t1          | ''     | t4 a4 b5 | true    | false      | true
-          the URLs, then the tunnel, changed  | t          | a b c      | false | t1          | a b c  | t4 a4 b5 | false   | false      | true
-          a restore behind tunnels            | s t        | a b c      | false | s1 t2       | ''     | s4 t5    | false   | true       | true
-          most advertised URLs are foreign    | t          | a b c      | false | t1 a1       | ''     | b5 c6    | true    | false      | false
-          the only right URL is taken over    | c          | a b c      | false | c3          | ''     | a4 b5 c6 | true    | false      | true
-          only the configured URL was reached | c          | a b c      | false | c3          | ''     | a4 b5 c6 | false   | true       | true
-          hosts are restored one by one       | c          | a b c      | false | c3          | a      | a4 b5 c6 | true    | true       | true
-          one of two witnesses is gone        | a b c      | ''         | false | a1 b2       | ''     | b5 c6    | false   | false      | true
-          DNS names only new hosts            | d e        | ''         | true  | a1 b2       | ''     | d4 e5    | false   | false      | true
-          DNS names the old hosts             | a b        | ''         | true  | a1 b2       | ''     | a4 b5    | false   | true       | true
-          the application drops the old hosts | d e        | ''         | false | a1 b2       | ''     | d4 e5    | false   | true       | true
+          case                                | configured | advertised | DNS   | witnesses   | suspects | agreeing | by default | if allowed
+          a restore                           | a b c      | ''         | false | a1 b2 c3    | ''       | a4 b5 c6 | true       | true
+          one member is still down            | a b c      | ''         | false | a1 b2 c3    | ''       | a4 b5    | false      | true
+          one address is taken over           | a b c      | ''         | false | a1 b2 c3    | ''       | a4       | false      | false
+          the only endpoint                   | a          | ''         | false | a1          | ''       | a4       | false      | true
+          one member was reached before       | a b c      | ''         | false | a1          | ''       | a4 b5 c6 | true       | true
+          two endpoints were always foreign   | a b c      | ''         | false | a1          | b c      | b5 c6    | false      | false
+          one member under two URLs           | a b        | ''         | false | a1 b1       | ''       | a4 b4    | false      | true
+          its two URLs against another member | a b c      | ''         | false | a1 b1 c2    | ''       | a4 b4    | false      | false
+          a dead member had two URLs          | a b c d    | ''         | false | a1 b1 c2 d3 | ''       | c5 d6    | false      | true
+          servers without member IDs          | a b        | ''         | false | a0 b0       | ''       | a0 b0    | true       | true
+          a configured endpoint was retired   | a b        | b c        | false | a1 b2 c3    | ''       | b5 c6    | true       | true
+          advertised URLs were always foreign | t          | a b c      | false | t1          | a b c    | a4 b5 c6 | false      | false
+          and then the tunnel is taken over   | t          | a b c      | false | t1          | a b c    | t4 a4 b5 | false      | true
+          the URLs, then the tunnel, changed  | t          | a b c      | false | t1          | ''       | t4 a4 b5 | false      | true
+          a restore behind tunnels            | s t        | a b c      | false | s1 t2       | ''       | s4 t5    | true       | true
+          most advertised URLs are foreign    | t          | a b c      | false | t1 a1       | b c      | b5 c6    | false      | false
+          the only right URL is taken over    | c          | a b c      | false | c3          | a b      | a4 b5 c6 | false      | true
+          only the configured URL was reached | c          | a b c      | false | c3          | ''       | a4 b5 c6 | true       | true
+          hosts are restored one by one       | c          | a b c      | false | c3          | b        | a4 b5 c6 | true       | true
+          one of two witnesses is gone        | a b c      | ''         | false | a1 b2       | ''       | b5 c6    | false      | true
+          DNS names only new hosts            | d e        | ''         | true  | a1 b2       | ''       | d4 e5    | false      | true
+          DNS names the old hosts             | a b        | ''         | true  | a1 b2       | ''       | a4 b5    | true       | true
+          the application drops the old hosts | d e        | ''         | false | a1 b2       | ''       | d4 e5    | true       | true
           """)
   void aNewIdIsAcceptedOnlyFromEnoughEndpointsThatLedToTheOldCluster(
       String description,
@@ -54,20 +54,17 @@ class NewClusterRulesTest {
       String advertised,
       boolean isFromDns,
       String witnesses,
-      String formerWitnesses,
+      String suspects,
       String agreeing,
-      boolean wasSeenAsForeign,
       boolean isAcceptedByDefault,
       boolean isAcceptedIfAllowed) {
     var origins = new EndpointOrigins(endpoints(configured), endpoints(advertised), isFromDns);
-    Set<Endpoint> former = Set.copyOf(endpoints(formerWitnesses));
+    Set<Endpoint> suspected = Set.copyOf(endpoints(suspects));
 
     var byDefault =
-        new NewClusterRules(
-            origins, members(witnesses), former, members(agreeing), wasSeenAsForeign, false);
+        new NewClusterRules(origins, members(witnesses), suspected, members(agreeing), false);
     var ifAllowed =
-        new NewClusterRules(
-            origins, members(witnesses), former, members(agreeing), wasSeenAsForeign, true);
+        new NewClusterRules(origins, members(witnesses), suspected, members(agreeing), true);
 
     assertThat(byDefault.objection().isEmpty()).isEqualTo(isAcceptedByDefault);
     assertThat(ifAllowed.objection().isEmpty()).isEqualTo(isAcceptedIfAllowed);
@@ -77,9 +74,7 @@ class NewClusterRulesTest {
   void endpointsThatHaveLeftTheOldClusterCannotOutvoteItsLastWitness() {
     var origins = new EndpointOrigins(endpoints("c"), endpoints("a b c"), false);
 
-    var rules =
-        new NewClusterRules(
-            origins, members("c3"), Set.copyOf(endpoints("a b")), members("a4 b5"), false, true);
+    var rules = new NewClusterRules(origins, members("c3"), Set.of(), members("a4 b5"), true);
 
     assertThat(rules.objection()).isPresent();
   }
