@@ -1,8 +1,16 @@
 package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
+import dev.rondo.etcd.wire.AlarmMember;
+import dev.rondo.etcd.wire.AlarmType;
+import dev.rondo.etcd.wire.StatusRequest;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,16 +19,19 @@ import org.slf4j.LoggerFactory;
 final class CorruptLeader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
+  private final Calls client;
   private final MemberConnection connection;
 
   /**
    * Creates a check.
    *
+   * @param client the calls of the client's own connection
    * @param connection is used by this check only. The later steps open their connection after
    *     {@link MemberAdded}, because the listener may change the client's endpoints or
    *     certificates.
    */
-  CorruptLeader(MemberConnection connection) {
+  CorruptLeader(Calls client, MemberConnection connection) {
+    this.client = client;
     this.connection = connection;
   }
 
@@ -31,12 +42,46 @@ final class CorruptLeader implements AutoCloseable {
    * over.
    */
   void deposeIfLeaving(Member leaving, List<Member> members) {
-    checkAndDepose(leaving, members);
-    connection.close(); // but not after a failure, because a slow login must be able to finish
+    if (mayHaveAlarm()) {
+      checkAndDepose(leaving, members);
+      connection.close(); // but not after a failure, because a slow login must be able to finish
+    }
+  }
+
+  /**
+   * Asks one member over the client's own connection, so that a cluster without an alarm needs no
+   * further connection. The known alarms are not enough, because a new or idle client may not have
+   * seen an alarm yet.
+   */
+  private boolean mayHaveAlarm() {
+    if (hasCorruptAlarm(client.knownAlarms())) {
+      return true;
+    }
+    try {
+      return Blocking.await(
+          client.call(
+              Rpcs.Maintenance.STATUS,
+              StatusRequest.getDefaultInstance(),
+              // A member without a leader may have missed the alarm.
+              status ->
+                  status.getLeader() == 0
+                      || hasCorruptAlarm(StatusAlarms.of(status.getErrorsList()))));
+    } catch (EtcdException e) {
+      if (e.code().category() == Code.Category.ACCESS_DENIED) {
+        return false; // this user may not add a member either, and that error gives better advice
+      }
+      if (e.code() == Code.UNIMPLEMENTED) {
+        return true; // a proxy hides the status, but the advertised URLs may show it
+      }
+      throw e;
+    }
+  }
+
+  private static boolean hasCorruptAlarm(List<AlarmMember> alarms) {
+    return alarms.stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
   }
 
   private void checkAndDepose(Member leaving, List<Member> members) {
-    // Asks the members now, because a new or idle client may not have seen the alarm yet.
     MemberStatuses statuses = connection.statuses(members).withLeader();
     if (statuses.leader().isNone()) {
       throw Refusals.of(

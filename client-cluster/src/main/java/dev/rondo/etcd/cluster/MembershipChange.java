@@ -66,7 +66,7 @@ final class MembershipChange implements AutoCloseable {
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
     this.connection = new MemberConnection(connector, history);
-    this.corruptLeader = new CorruptLeader(new MemberConnection(connector, history));
+    this.corruptLeader = new CorruptLeader(calls, new MemberConnection(connector, history));
     this.votes = new VoteCheck(connection, history);
     this.listener = listener;
   }

@@ -261,6 +261,23 @@ class CorruptMemberTest {
     }
   }
 
+  /** This version shows its status only to administrators. */
+  @Test
+  @FullRun.Scenarios
+  void replaceTellsAUserWhoMayNotReadTheAlarmsWhichRoleIsMissing() {
+    try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.6.8"));
+        Etcd alice = guarded.alice()) {
+      MemberId only = alice.cluster().list().get(0).id();
+      URI peerUrl = URI.create(guarded.cluster.newPeerUrl());
+      List<MembershipEvent> events = new ArrayList<>();
+
+      assertThatThrownBy(() -> alice.cluster().replace(only, peerUrl, PATIENCE, events::add))
+          .hasMessageContaining("needs the role root");
+
+      assertThat(events).isEmpty();
+    }
+  }
+
   /** On etcd before 3.5.5, a member may not restart after a request for the alarm list. */
   @Test
   void replaceSendsNoRequestForTheAlarmList() {
