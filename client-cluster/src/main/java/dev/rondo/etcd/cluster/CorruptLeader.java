@@ -67,13 +67,13 @@ final class CorruptLeader implements AutoCloseable {
                   status.getLeader() == 0
                       || hasCorruptAlarm(StatusAlarms.of(status.getErrorsList()))));
     } catch (EtcdException e) {
-      if (e.code().category() == Code.Category.ACCESS_DENIED) {
-        return false; // this user may not add a member either, and that error gives better advice
+      Code.Category category = e.code().category();
+      if (category == Code.Category.RETRY_LATER || category == Code.Category.CANCELLED) {
+        throw e;
       }
-      if (e.code() == Code.UNIMPLEMENTED) {
-        return true; // a proxy hides the status, but the advertised URLs may show it
-      }
-      throw e;
+      // A proxy hides the status, or the user lacks the role root, which the next step reports.
+      log.debug("cannot check for a CORRUPT alarm before the replacement", e);
+      return false;
     }
   }
 
@@ -116,7 +116,8 @@ final class CorruptLeader implements AutoCloseable {
           MembershipChange.REPLACE,
           risk
               + ", and all other voters have an alarm. Compare the members' hashes, move the"
-              + " leadership to a member with intact data, and repeat the call");
+              + " leadership to a member with intact data, and repeat the call. If the new"
+              + " server has started already, first remove that member and delete its data");
     }
     return unaccused.stream()
         .filter(voter -> statuses.of(voter).isPresent())
