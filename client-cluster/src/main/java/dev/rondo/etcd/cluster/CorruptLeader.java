@@ -9,7 +9,6 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.wire.AlarmMember;
-import dev.rondo.etcd.wire.AlarmType;
 import dev.rondo.etcd.wire.StatusRequest;
 import java.util.List;
 import org.slf4j.Logger;
@@ -78,7 +77,7 @@ final class CorruptLeader implements AutoCloseable {
   }
 
   private static boolean hasCorruptAlarm(List<AlarmMember> alarms) {
-    return alarms.stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
+    return !StatusAlarms.accusedMembers(alarms).isEmpty();
   }
 
   private void checkAndDepose(Member leaving, List<Member> members) {

@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
-import dev.rondo.etcd.wire.AlarmType;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -53,9 +52,8 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
   /** Returns the members for which etcd has raised a {@code CORRUPT} alarm. */
   List<MemberId> accusedOfCorruption() {
     return responses.values().stream()
-        .flatMap(status -> StatusAlarms.of(status.errors()).stream())
-        .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
-        .map(alarm -> MemberId.of(alarm.getMemberID()))
+        .map(status -> StatusAlarms.of(status.errors()))
+        .flatMap(alarms -> StatusAlarms.accusedMembers(alarms).stream())
         .distinct()
         .toList();
   }

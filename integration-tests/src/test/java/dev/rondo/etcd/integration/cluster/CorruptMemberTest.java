@@ -143,8 +143,7 @@ class CorruptMemberTest {
 
   @Test
   void replaceMovesTheLeadershipBeforeANewMemberCanCopyACorruptLeader() {
-    try (EtcdCluster cluster =
-            EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
+    try (EtcdCluster cluster = startThreeReplaceableMembers();
         Etcd etcd =
             Etcd.builder().endpoints(cluster.endpoints()).policy(PickPolicy.ROUND_ROBIN).build()) {
       MemberId corrupt = MemberId.of(cluster.leader().id());
@@ -172,8 +171,7 @@ class CorruptMemberTest {
 
   @Test
   void replaceRefusesToCopyTheLeaderIfAllOtherVotersHaveAnAlarm() {
-    try (EtcdCluster cluster =
-            EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
+    try (EtcdCluster cluster = startThreeReplaceableMembers();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       MemberId leader = MemberId.of(cluster.leader().id());
       cluster.followers().forEach(follower -> raiseAlarm(cluster, MemberId.of(follower.id())));
@@ -244,8 +242,7 @@ class CorruptMemberTest {
 
   @Test
   void aResumedReplacementMovesTheLeadershipBeforeItAsksForTheNewServer() {
-    try (EtcdCluster cluster =
-            EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
+    try (EtcdCluster cluster = startThreeReplaceableMembers();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       MemberId corrupt = MemberId.of(cluster.leader().id());
       URI peerUrl = URI.create(cluster.newPeerUrl());
@@ -342,6 +339,10 @@ class CorruptMemberTest {
 
       await().until(() -> etcd.maintenance().knownAlarms().isEmpty());
     }
+  }
+
+  private static EtcdCluster startThreeReplaceableMembers() {
+    return EtcdBackend.any().cluster().members(3).flag(Replacements.LAX).start();
   }
 
   private static void raiseAlarm(EtcdCluster cluster, MemberId member) {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.internal.alarm;
 
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmType;
 import java.math.BigInteger;
@@ -28,6 +29,16 @@ public final class StatusAlarms {
         .filter(Matcher::matches)
         .limit(MAX_ALARMS)
         .map(StatusAlarms::alarm)
+        .toList();
+  }
+
+  /**
+   * Returns the members that the {@code CORRUPT} alarms name. ID 0 stands for the whole cluster.
+   */
+  public static List<MemberId> accusedMembers(List<AlarmMember> alarms) {
+    return alarms.stream()
+        .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+        .map(alarm -> MemberId.of(alarm.getMemberID()))
         .toList();
   }
 
