@@ -228,7 +228,8 @@ public class ClusterClient {
    *
    * <p>The new member copies the leader's data. So if the old member is the leader during a {@code
    * CORRUPT} alarm, the client first moves the leadership to a voter without an alarm. If all other
-   * voters have an alarm, the call fails with {@code CORRUPT} before it changes anything.
+   * voters have an alarm, the call fails with {@code CORRUPT} before it changes anything. If the
+   * old member is the only voter, the client logs a warning and continues.
    *
    * @param old the member to remove
    * @param peerUrl the URL of the new member, of the form {@code http(s)://host:port}

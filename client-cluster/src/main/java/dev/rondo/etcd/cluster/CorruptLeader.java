@@ -43,7 +43,8 @@ final class CorruptLeader implements AutoCloseable {
   void deposeIfLeaving(Member leaving, List<Member> members) {
     if (mayHaveAlarm()) {
       checkAndDepose(leaving, members);
-      connection.close(); // but not after a failure, because a slow login must be able to finish
+      // A failed check keeps its connection, so that a slow login can finish before the retry.
+      connection.close();
     }
   }
 
@@ -70,7 +71,8 @@ final class CorruptLeader implements AutoCloseable {
       if (category == Code.Category.RETRY_LATER || category == Code.Category.CANCELLED) {
         throw e;
       }
-      // A proxy hides the status, or the user lacks the role root, which the next step reports.
+      // Either a proxy hides the status, or the user lacks the role root. In the second case,
+      // adding the member fails too, with an error that names the role.
       log.debug("cannot check for a CORRUPT alarm before the replacement", e);
       return false;
     }

@@ -230,8 +230,8 @@ public final class ClusterAdmission {
 
   /**
    * Called when the cluster has just responded. An advertised URL that leads elsewhere at the same
-   * time has been taken over, so it cannot confirm a restore later. That does not follow from a
-   * member without a leader, which may be the last one to be restored.
+   * time has been taken over, so it cannot confirm a restore later. A response from a member
+   * without a leader proves no takeover, because that member may be the last to be restored.
    */
   private void dropForeignWitnesses() {
     for (Connector connector : connectors.values()) {
@@ -243,7 +243,10 @@ public final class ClusterAdmission {
     }
   }
 
-  /** Ignores another ID while the old cluster has no leader, because a restore may be under way. */
+  /**
+   * Records that an endpoint leads to another cluster. Records nothing while the old cluster has no
+   * leader, because a restore may be under way.
+   */
   private void recordOtherCluster(Endpoint endpoint, long otherClusterId) {
     if (connectors.values().stream().anyMatch(Connector::mayHaveLeader)) {
       cluster.ledElsewhere(endpoint, otherClusterId);

@@ -42,7 +42,11 @@ public final class KnownCluster {
   private List<Endpoint> endpoints = List.of();
   private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
   private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
+
+  // Endpoints that were witnesses, but then led elsewhere while this cluster was working.
   private final Set<Endpoint> formerWitnesses = new HashSet<>();
+
+  // Endpoints that have only ever led to other clusters, and the IDs of those clusters.
   private final Set<Endpoint> alwaysForeign = new HashSet<>();
   private final Set<Long> foreignIds = new HashSet<>();
 

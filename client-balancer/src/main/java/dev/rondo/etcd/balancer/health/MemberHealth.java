@@ -268,7 +268,10 @@ public final class MemberHealth {
     return confirmations.isLeaderless();
   }
 
-  /** As {@link #isLeaderless}, but however long ago the member has said so. */
+  /**
+   * Returns whether the member has reported that it has no leader, and has not shown a leader
+   * since. Unlike {@link #isLeaderless}, that report does not expire.
+   */
   public boolean isLastWordLeaderless() {
     return confirmations.isLastWordLeaderless();
   }

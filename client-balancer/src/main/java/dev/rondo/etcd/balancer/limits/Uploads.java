@@ -45,7 +45,7 @@ public final class Uploads {
   private volatile long pendingNanos; // written under the lock
 
   // guarded by this
-  private final Set<Upload> unmeasured = new LinkedHashSet<>(); // far larger than all answered ones
+  private final Set<Upload> unmeasured = new LinkedHashSet<>(); // no similar size was answered yet
   private double measuredBytes;
   private double measuredNanos;
   private long largestAnswered;
@@ -91,7 +91,7 @@ public final class Uploads {
     largestAnswered = Math.max(largestAnswered, answered.bytes);
     lastAnswerAt = now;
     lastAnswered = answered;
-    unmeasured.forEach(this::estimate); // they were sent before the speed of the line was known
+    unmeasured.forEach(this::estimate); // they were sent before the network speed was known
     unmeasured.removeIf(this::isMeasured);
   }
 
