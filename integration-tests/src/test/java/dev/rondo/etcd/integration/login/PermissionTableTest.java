@@ -34,8 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs each row of the manual's table of permissions, as a user who has no others. */
 @Timeout(180)
 class PermissionTableTest {
-  private static final ManualPage PAGE =
-      new ManualPage(Path.of("../docs/guide/endpoints-tls-login.md"));
+  private static final ManualPage PAGE = new ManualPage(Path.of("../docs/guide/authentication.md"));
   private static final Pattern GRANT = Pattern.compile("`(\\w+) ([^`*]+)(\\*?)`");
   private static final KeyRange ORDERS = KeyRange.prefix("orders/");
   private static final Duration TTL = ofMinutes(1);
@@ -46,7 +45,7 @@ class PermissionTableTest {
     List<String> rows =
         PAGE.text()
             .lines()
-            .dropWhile(line -> !line.equals("| feature | permission |"))
+            .dropWhile(line -> !line.equals("| Feature | Permission |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))
             .toList();
@@ -91,16 +90,18 @@ class PermissionTableTest {
   private static void use(String feature, Etcd user, KvClient root) {
     var registry = user.coordination().registry("services/", Codec.utf8());
     switch (feature) {
-      case "health check, `followMembers`, leases without keys" -> useNoKeys(user);
-      case "get, scan, watch or cache of `orders/`" -> read(user.kv(), root);
-      case "put or delete, also with a `ttl`" -> writeAgain(user, root);
+      case "`checkQuorum`, `followMembers`, leases without keys" -> useNoKeys(user);
+      case "Get, scan, watch or cache of `orders/`" -> read(user.kv(), root);
+      case "Put (with or without a `ttl`) or delete" -> writeAgain(user, root);
       case "`compareAndSet`, `transact`, bound keys" -> readAndWrite(user, root);
-      case "put with `exactlyOnce()`" -> write(user.kv().with(call -> call.exactlyOnce(true)));
-      case "lock, semaphore, election or group `jobs`" -> coordinate(user.coordination(), root);
-      case "counter `ids`" -> assertThat(user.coordination().counter("ids").next()).isEqualTo(1);
-      case "registration of instance `1` of `shop`" -> register(registry, root);
-      case "directory of `shop`" -> follow(registry.directory("shop"), "2", root);
-      case "directory of all services" -> follow(registry.directory(), "3", root);
+      case "Put with `exactlyOnce()`" -> write(user.kv().with(call -> call.exactlyOnce(true)));
+      case "Lock, semaphore, leader election or group named `jobs`" ->
+          coordinate(user.coordination(), root);
+      case "Counter named `ids`" ->
+          assertThat(user.coordination().counter("ids").next()).isEqualTo(1);
+      case "Registering instance `1` of the service `shop`" -> register(registry, root);
+      case "Service directory for `shop`" -> follow(registry.directory("shop"), "2", root);
+      case "Service directory for all services" -> follow(registry.directory(), "3", root);
       default -> throw new AssertionError("no test for the row " + feature);
     }
   }
