@@ -214,7 +214,7 @@ public enum Code {
   CLOSED(Category.CANCELLED, WriteOutcome.UNKNOWN),
   /**
    * A class or method that the client needs is missing on the class path or module path, or is too
-   * old. The message names it; the README lists the versions that work.
+   * old. The message names it; "Supported versions" in the manual lists the versions that work.
    */
   INCOMPATIBLE_LIBRARY(Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
   /** The response exceeded the maximum size that the client or a proxy accepts. */

@@ -423,8 +423,8 @@ public final class ConnectionBuilder<T> {
    * responds, writes keep waiting there.
    *
    * <p>An endpoint gets more time if it is distant or transfers large messages, if no other
-   * endpoint responds either, and while this process gets no CPU time. The guide to endpoints has
-   * more under "Liveness".
+   * endpoint responds either, and while this process gets no CPU time. The manual's page "The
+   * liveness check" has the details.
    *
    * <p>Shorter times disconnect a frozen member sooner, but also a healthy one that has no CPU time
    * or network for that long. On a network that loses packets, a {@code probe} of 3 s lets writes

@@ -61,8 +61,10 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods that call the cluster throw an {@link EtcdException} if the call fails. A failed
  * read is retried on other endpoints until it succeeds or its timeout expires. A write is retried
  * only if it was certainly not applied. If that is unknown, the write fails with an {@link
- * OutcomeUnknownException}, unless {@link CallSettings#isIdempotent} allows the retry. Interrupting
- * the calling thread cancels the call.
+ * OutcomeUnknownException}. The safe way to have such a write retried is {@link
+ * CallSettings#isExactlyOnce}, with which etcd applies the write at most once. {@link
+ * CallSettings#isIdempotent} also allows the retry, but the write may then be applied twice.
+ * Interrupting the calling thread cancels the call.
  *
  * <p>A key must have at least one byte; an empty key causes an {@link IllegalArgumentException}.
  */

@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.endpoint;
 
 /**
  * What the client thinks of a member. A verdict belongs to one connection, and ends with it, or as
- * soon as the member responds as it should. The guide to slow members says what calls and streams
- * do for each.
+ * soon as the member responds as it should. The manual's page "When a member fails" explains how
+ * the client reacts to each kind of failure.
  */
 public enum MemberVerdict {
   /** Nothing speaks against the member. */
