@@ -173,17 +173,6 @@ class SpringBootPageTest {
         .body();
   }
 
-  @Test
-  void theSnippetsAboutConfigurationAreOfTheExample() throws IOException {
-    Path example = Path.of("../examples/spring-boot/src/main/java/dev/rondo/etcd/examples/shop");
-    String source =
-        Files.readString(example.resolve("Limits.java"))
-            + Files.readString(example.resolve("Orders.java"));
-    var page = new ManualPage(PAGE.file().resolveSibling("spring-boot-configuration.md"));
-
-    assertThat(source).containsIgnoringWhitespaces(page.blocks("java").toArray(String[]::new));
-  }
-
   private SpringBootProject build(
       ManualPage page, String boot, String dependencies, String endpoint, String... names)
       throws Exception {

@@ -1,11 +1,9 @@
 package dev.rondo.etcd.integration.packaging;
 
 import static java.util.stream.Collectors.joining;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import dev.rondo.etcd.testing.ManualPage;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +12,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 
 /**
  * Examples that share their imports: those of one page of the manual, or all of the Javadoc.
@@ -26,7 +23,7 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
 
   /**
    * The pages whose examples are fragments, and folders of such pages. A page of whole programs has
-   * a test of its own, as {@code JetcdBehaviourTest} is for {@code coming-from-jetcd.md}.
+   * a test of its own, as {@link ReadmeTest} is for {@code getting-started.md}.
    */
   private static final List<String> MANUAL = List.of("docs/guide", "docs/production.md");
 
@@ -119,7 +116,6 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
   static void compile(List<DocumentedPage> pages, Path folder, List<String> endpoints)
       throws IOException {
     Path password = Files.writeString(folder.resolve("password"), "secret\n");
-    List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", folder.toString()));
     for (DocumentedPage page : pages) {
       String source =
           ADDRESS
@@ -127,14 +123,8 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
               .replaceAll(found -> '"' + endpoints.get(Integer.parseInt(found.group(1)) - 1) + '"')
               .replace("/run/secrets/etcd-password", password.toString())
               .replace("System.out.println(", "show(");
-      Path file = folder.resolve(page.simpleClassName() + ".java");
-      arguments.add(Files.writeString(file, source).toString());
+      new ManualPage(Path.of(page.name())).compile(source, page.simpleClassName(), folder);
     }
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    int code =
-        ToolProvider.getSystemJavaCompiler()
-            .run(null, null, errors, arguments.toArray(String[]::new));
-    assertThat(code).as(errors.toString(Charset.defaultCharset())).isZero();
   }
 
   private String source() {

@@ -41,7 +41,7 @@ class GuideJobsTest {
 
   @Test
   void theSnippetIsPartOfThisTest() throws IOException {
-    String source = Files.readString(ExamplesTest.sourceOf(GuideJobsTest.class));
+    String source = Files.readString(SamplesTest.sourceOf(GuideJobsTest.class));
 
     assertThat(DocumentedPage.manual())
         .flatMap(DocumentedPage::examples)

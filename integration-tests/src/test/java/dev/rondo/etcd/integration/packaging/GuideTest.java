@@ -126,7 +126,7 @@ class GuideTest {
       kv.put("orders/17", "paid");
     } catch (OutcomeUnknownException e) { // the server may have applied it: read the key
       if (kv.get("orders/17").filter(found -> found.value().utf8().equals("paid")).isEmpty()) {
-        throw e; // it is not applied so far, but may be yet
+        throw e; // the write is not visible yet, but etcd may still apply it
       }
     }
 
@@ -305,7 +305,7 @@ class GuideTest {
   @Test
   void locks() {
     try (HeldLock held = etcd.coordination().lock("reports").acquire(Duration.ofSeconds(30))) {
-      held.kv().put("last-report", "2026-12"); // refused if the lock is lost
+      held.kv().put("last-report", "2026-12"); // rejected if the lock is lost
     }
 
     assertThat(etcd.kv().get("last-report")).isPresent();
@@ -321,7 +321,7 @@ class GuideTest {
         ServiceDirectory<String> directory = registry.directory()) {
       self.onStatusChange(status -> show(status.state()));
       directory.awaitLoaded(Duration.ofSeconds(30));
-      show(directory.instances("payments")); // the value of each instance, by its id
+      show(directory.instances("payments")); // the value of each instance, by its ID
     } // leaves the registry
 
     assertThat(shown).contains(Map.of("a", "10.0.0.8:8080"));
@@ -358,7 +358,7 @@ class GuideTest {
       etcd.kv().put("orders/17", "paid");
       assertThatThrownBy(() -> etcd.kv().put("prices/17", "0")).hasMessageContaining("permission");
 
-      cluster.forgetTokens(); // the client must log in again
+      cluster.forgetTokens(); // the client must authenticate again
       assertThat(etcd.kv().get("orders/17")).isPresent();
     }
   }
@@ -413,7 +413,7 @@ class GuideTest {
   void drill() {
     try {
       etcd.kv().put("orders/20", "paid");
-    } catch (EtcdException e) { // only your program knows that this call has failed for good
+    } catch (EtcdException e) { // only your application knows that the call has failed
       show(e.code());
     }
 
@@ -534,7 +534,7 @@ class GuideTest {
         new DocumentedExample(
             page + " 1", new ManualPage(GUIDE.resolve(page)).blocks("java").get(0));
 
-    assertThat(first.isPartOf(Files.readString(ExamplesTest.sourceOf(GuideTest.class))))
+    assertThat(first.isPartOf(Files.readString(SamplesTest.sourceOf(GuideTest.class))))
         .as(first.code())
         .isTrue();
   }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the links and the form of all pages. Links to other sites are not followed. */
 class PagesTest {
@@ -18,6 +19,10 @@ class PagesTest {
   private static final Path DOCS = ROOT.resolve("docs");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?://)([^)]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+  private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
+
+  /** Marks a page that exists only so that old links still lead somewhere. */
+  private static final String MOVED = "This page has moved.";
 
   @Test
   void noLinkIsDead() throws IOException {
@@ -28,10 +33,38 @@ class PagesTest {
   }
 
   @Test
+  void aLinkIsDeadUnlessItsPageAndItsAnchorExist(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("page.md"),
+            """
+            <a id="old-name"></a>
+
+            ## The `new` name
+
+            [a](#old-name) [b](page.md#the-new-name) [c](#missing) [d](missing.md)
+            """);
+
+    assertThat(links(new ManualPage(file)).filter(Link::isDead))
+        .containsExactly(new Link(file, "#missing"), new Link(file, "missing.md"));
+  }
+
+  @Test
+  void noLinkLeadsToAPageThatHasMoved() throws IOException {
+    List<Path> moved =
+        pages().stream().filter(page -> page.text().contains(MOVED)).map(ManualPage::file).toList();
+
+    assertThat(pages().stream().flatMap(PagesTest::links))
+        .filteredOn(link -> moved.contains(link.target()))
+        .isEmpty();
+  }
+
+  @Test
   void theIndexLeadsToEveryPage() throws IOException {
     ManualPage index = new ManualPage(DOCS.resolve("README.md"));
 
     assertThat(pages())
+        .filteredOn(page -> !page.text().contains(MOVED))
         .map(ManualPage::file)
         .filteredOn(file -> file.startsWith(DOCS) && !file.equals(index.file()))
         .isSubsetOf(links(index).map(Link::target).toList());
@@ -84,13 +117,16 @@ class PagesTest {
           || (hash >= 0 && anchors().noneMatch(address.substring(hash + 1)::equals));
     }
 
-    /** Returns the anchors that GitHub gives to the headings of the target. */
+    /** Returns the target's explicit anchors, and the anchors that GitHub gives to its headings. */
     private Stream<String> anchors() {
-      return HEADING
-          .matcher(prose(new ManualPage(target())))
-          .results()
-          .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
-          .map(heading -> heading.replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-'));
+      String text = prose(new ManualPage(target()));
+      return Stream.concat(
+          EXPLICIT_ANCHOR.matcher(text).results().map(anchor -> anchor.group(1)),
+          HEADING
+              .matcher(text)
+              .results()
+              .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+              .map(heading -> heading.replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-')));
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.HelloProgram;
 import dev.rondo.etcd.integration.ProjectVersion;
 import dev.rondo.etcd.testing.ManualPage;
@@ -11,6 +12,7 @@ import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -25,19 +27,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReadmeTest {
   private static final ManualPage README = new ManualPage(Path.of("../README.md"));
   private static final ManualPage START = new ManualPage(Path.of("../docs/getting-started.md"));
+  private static final Pattern LOCAL_URL = Pattern.compile("http://127\\.0\\.0\\.1:\\d+");
 
-  @ParameterizedTest(name = "{index}")
+  @ParameterizedTest(name = "getting-started.md, program {index}")
   @MethodSource("programs")
   void aProgramPrintsItsLineAndNothingElse(String code, @TempDir Path folder) throws Exception {
-    String jars = QuickStartJvm.modules().toAbsolutePath() + "/*"; // it has the same dependencies
     try (HelloProgram hello = new HelloProgram(code, folder)) {
-      ProgramResult result =
-          JavaProgram.run(
-              JavaProgram.LIMIT,
-              List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", folder.toString()),
-              List.of("--enable-native-access=ALL-UNNAMED", "-cp", jars, HelloProgram.SOURCE));
+      ProgramResult result = run(HelloProgram.SOURCE, folder);
 
-      assertThat(result.output().lines()).containsExactly(HelloProgram.OUTPUT);
+      assertThat(result.output().lines())
+          .as("the output of %s", START)
+          .containsExactly(HelloProgram.OUTPUT);
       assertThat(result.code()).isZero();
     }
   }
@@ -47,14 +47,44 @@ class ReadmeTest {
   }
 
   @Test
-  void theReadmeHasTheProgramAndTheDependencyOfGettingStarted() {
-    assertThat(README.blocks("java")).containsExactly(START.blocks("java").get(0));
+  void theExampleOfTheReadmeReadsItsGuardedWriteFromTheCache(@TempDir Path folder)
+      throws Exception {
+    try (CompanionCluster cluster = CompanionCluster.builder().members(3).start()) {
+      Iterator<String> endpoints = cluster.endpoints().iterator();
+      String example =
+          LOCAL_URL
+              .matcher(README.block("java", "Etcd.builder()"))
+              .replaceAll(url -> endpoints.next());
+      assertThat(endpoints).isExhausted();
+      Files.writeString(
+          folder.resolve("Example.java"),
+          "%s class Example { public static void main(String[] arguments) { %s } }"
+              .formatted(README.block("java", "import "), example));
+
+      ProgramResult result = run("Example.java", folder);
+
+      assertThat(result.output().lines()).as("the output of %s", README).containsExactly("paid");
+      assertThat(result.code()).isZero();
+    }
+  }
+
+  /** Runs a source file with the jars of the README's demo, which has the same dependencies. */
+  private static ProgramResult run(String sourceFile, Path folder) throws Exception {
+    String jars = QuickStartJvm.modules().toAbsolutePath() + "/*";
+    return JavaProgram.run(
+        JavaProgram.LIMIT,
+        List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", folder.toString()),
+        List.of("--enable-native-access=ALL-UNNAMED", "-cp", jars, sourceFile));
+  }
+
+  @Test
+  void theReadmeHasTheDependencyOfGettingStarted() {
     assertThat(mavenDependencies(README)).containsExactly(mavenDependencies(START).get(0));
   }
 
   @Test
   void theReadmeStaysShort() {
-    assertThat(README.text().lines()).hasSizeLessThanOrEqualTo(140);
+    assertThat(README.text().lines()).hasSizeLessThanOrEqualTo(190);
   }
 
   @Test

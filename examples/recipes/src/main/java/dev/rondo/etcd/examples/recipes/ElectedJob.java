@@ -23,14 +23,14 @@ public final class ElectedJob {
     this.name = name;
   }
 
-  /** Takes the endpoints and the name of this process. */
+  /** Arguments: the endpoints and this process's name. */
   public static void main(String[] arguments) throws InterruptedException {
     try (Etcd etcd = Etcd.builder().endpoints(arguments[0]).build()) {
       new ElectedJob(etcd, arguments[1]).run();
     }
   }
 
-  /** Stands for election, and works whenever it leads, until this thread is interrupted. */
+  /** Joins the election, and bills orders while this process is the leader, until interrupted. */
   public void run() throws InterruptedException {
     etcd.coordination()
         .withTtl(Duration.ofSeconds(10)) // how long the others wait for a leader that has crashed
@@ -38,7 +38,7 @@ public final class ElectedJob {
         .leadRepeatedly(name, leadership -> work(leadership.kv()));
   }
 
-  /** Uses a client whose writes etcd refuses as soon as this process no longer leads. */
+  /** Uses a guarded client: etcd rejects its writes once this process is no longer the leader. */
   private void work(KvClient kv) throws InterruptedException {
     System.out.println(name + " leads");
     while (true) {

@@ -10,7 +10,7 @@ import dev.rondo.etcd.kv.typed.TypedCache;
 
 /** Follows the limits of a service in etcd, and keeps the last valid ones. */
 public final class LiveConfiguration {
-  /** The limits, stored as JSON. Invalid ones cannot be created. */
+  /** The limits, stored as JSON. The constructor rejects invalid values. */
   public record Limits(int maxOrders, int timeoutMillis) {
     public Limits {
       if (maxOrders < 1 || timeoutMillis < 1) {

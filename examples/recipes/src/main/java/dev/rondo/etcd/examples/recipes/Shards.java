@@ -29,8 +29,8 @@ public final class Shards implements AutoCloseable {
     /**
      * Does a short piece of the work of one shard.
      *
-     * @param kv etcd refuses its writes as soon as another process can own the shard
-     * @param token is larger for each new owner of the shard
+     * @param kv a guarded client, whose writes fail once this process has lost the shard
+     * @param token a fencing token, which is larger for each new owner of the shard
      */
     void step(int shard, KvClient kv, long token);
   }
@@ -56,7 +56,7 @@ public final class Shards implements AutoCloseable {
     }
   }
 
-  /** Takes the endpoints and the name of this process. The work of a shard is to count. */
+  /** Arguments: the endpoints and this process's name. Each step increments a shard's counter. */
   public static void main(String[] arguments) throws InterruptedException {
     Work count =
         (shard, kv, token) -> {
@@ -73,7 +73,7 @@ public final class Shards implements AutoCloseable {
     }
   }
 
-  /** Hands over and takes shards, works once on each of its own, and returns their numbers. */
+  /** Rebalances, runs one step on each owned shard, and returns the owned shards. */
   public List<Integer> doRound() {
     for (int shard = 0; shard < COUNT; shard++) {
       if (!isAssignedToMe(shard)) {
@@ -91,7 +91,7 @@ public final class Shards implements AutoCloseable {
     return List.copyOf(owned.keySet());
   }
 
-  /** Each member draws a fixed lot for each shard, so only the shards that have to move do. */
+  /** Rendezvous hashing: the highest hash wins, so a membership change moves few shards. */
   private boolean isAssignedToMe(int shard) {
     Comparator<String> byLot =
         Comparator.comparing(
@@ -100,10 +100,10 @@ public final class Shards implements AutoCloseable {
     return group.members().keySet().stream().max(byLot).orElse(name).equals(name);
   }
 
-  /** Members learn of a change at different times, so only the lock makes one the owner. */
+  /** Members see changes at different times, so the lock decides who owns a shard. */
   private void workOn(int shard) {
     Lock lock = coordination.lock(OWNERS + shard);
-    if (!owned.containsKey(shard) && lock.holders().isEmpty()) { // even a failed try would write
+    if (!owned.containsKey(shard) && lock.holders().isEmpty()) { // tryAcquire always writes
       lock.tryAcquire().ifPresent(held -> take(shard, held));
     }
     HeldLock held = owned.get(shard);

@@ -28,7 +28,7 @@ public final class WorkQueue {
   public static final String ATTEMPTS = "jobs/attempts/";
   public static final int MAX_ATTEMPTS = 5;
 
-  /** Does a job. It may get the same job again, even after it has returned. */
+  /** Processes a job. May be called again for a job that it has already completed. */
   @FunctionalInterface
   public interface Handler {
     void handle(String id, Bytes job) throws Exception;
@@ -44,7 +44,7 @@ public final class WorkQueue {
     this.handler = handler;
   }
 
-  /** Takes the endpoints and the name of this worker. Each job is a number to square. */
+  /** Arguments: the endpoints and this worker's name. Each job is a number to square. */
   public static void main(String[] arguments) throws InterruptedException {
     Handler square =
         (id, job) -> {
@@ -76,7 +76,7 @@ public final class WorkQueue {
           System.out.println("skipping a job that may be too large: " + e.getMessage());
         }
       }
-    } catch (EtcdException e) { // the job stays in the queue, whatever became of the call
+    } catch (EtcdException e) { // the job stays in the queue, whatever the call's outcome
       if (e.code().category() == Code.Category.CANCELLED) {
         throw e; // the thread was interrupted, or the client closed
       }
@@ -92,10 +92,10 @@ public final class WorkQueue {
         .kvs();
   }
 
-  /** Returns empty if another worker has the job. Only the claim ends with a worker that dies. */
+  /** Returns empty if another worker has the job. A claim expires if its worker dies. */
   private Optional<HeldLock> claim(KeyValue job) {
     Lock lock = coordination.lock(CLAIMS + id(job).utf8());
-    // Reads first, because even a failed try would write.
+    // Reads first, because even a failed tryAcquire is a write to etcd.
     return lock.holders().isEmpty() ? lock.tryAcquire() : Optional.empty();
   }
 
@@ -107,7 +107,7 @@ public final class WorkQueue {
       return false; // another worker was faster
     }
     KeyValue job = read.get(0).kvs().get(0);
-    // A count is written together with its job. So a job that was put again starts at zero.
+    // A count is valid only at its job's revision, so a job that was put again starts at zero.
     long attempts =
         read.get(1).kvs().stream()
             .filter(count -> count.modRevision().equals(job.modRevision()))

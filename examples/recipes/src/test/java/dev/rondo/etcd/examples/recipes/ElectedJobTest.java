@@ -73,7 +73,7 @@ class ElectedJobTest {
     await().atMost(PATIENCE).until(() -> billed().size() == 3);
   }
 
-  /** Gives each job a client of its own, as it has in a process of its own. */
+  /** Gives each job its own client, as if each job ran in a separate process. */
   private Void runJob(String name) throws InterruptedException {
     try (Etcd own = Etcd.builder().endpoints(servers.endpoints()).build()) {
       new ElectedJob(own, name).run();

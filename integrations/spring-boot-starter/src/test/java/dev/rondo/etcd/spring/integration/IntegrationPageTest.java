@@ -93,7 +93,7 @@ class IntegrationPageTest {
     FencedLock lock = locks.obtain("order/" + order);
     lock.lock();
     try {
-      lock.held().kv().put("shipped/" + order, "yes"); // refused if the lock is lost
+      lock.held().kv().put("shipped/" + order, "yes"); // rejected if the lock is lost
     } finally {
       lock.unlock();
     }
@@ -109,7 +109,7 @@ class IntegrationPageTest {
     @EventListener
     void granted(OnGrantedEvent event) {
       if (event.getContext() instanceof LeaderTerm term) {
-        term.kv().put("last-term", Long.toString(term.token())); // refused if another leads
+        term.kv().put("last-term", Long.toString(term.token())); // rejected for a former leader
       }
     }
   }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param leases how many it keeps for the whole run, if any
  */
 public record ClientLoad(Duration roundTrip, long bytesPerSecond, int valueBytes, int leases) {
-  /** endpoints-tls-login.md, Liveness: only requests of more than 16 kB get time to arrive. */
+  /** liveness.md: only requests of more than 16 kB get time to arrive. */
   boolean hasLargeValues() {
     return valueBytes > 16_384;
   }

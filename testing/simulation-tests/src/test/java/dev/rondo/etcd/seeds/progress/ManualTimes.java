@@ -16,50 +16,51 @@ final class ManualTimes {
   /** The simulation: a few round trips, and the heartbeat that brings a member up to date. */
   private static final long WITHOUT_FAULT = 100;
 
-  /** endpoints-tls-login.md, Liveness: the client measures time in ticks. */
+  /** ARCHITECTURE.md, How the client detects a faulty member: the client measures time in ticks. */
   private static final long TICK = 50;
 
-  /** endpoints-tls-login.md, Liveness: steps 1 and 2, after which reads leave a silent member. */
+  /** liveness.md: steps 1 and 2, after which reads leave a silent member. */
   private static final long SUSPICION = 100 + 100 + TICK;
 
-  /** endpoints-tls-login.md, Liveness: the timeout of a probe. */
+  /** liveness.md: the timeout of a probe. */
   static final long PROBE = 500;
 
-  /**
-   * endpoints-tls-login.md, Liveness: steps 1 and 3, after which all calls leave a silent member.
-   */
+  /** liveness.md: steps 1 and 3, after which all calls leave a silent member. */
   private static final long DISCONNECT = 100 + PROBE + TICK;
 
   /** when-a-member-fails.md, Watches and caches: the longest pause between two heartbeats. */
   private static final long HEARTBEAT = 1_100 + TICK;
 
   /**
-   * when-a-member-fails.md, A member that is behind: a request is late, and two rounds of probes
+   * when-a-member-fails.md, A member lags behind: a request is late, and two rounds of probes
    * follow.
    */
   private static final long OVERTAKEN = 250 + TICK;
 
-  /** when-a-member-fails.md, Watches and caches: a watch that cannot resume stays for this long. */
+  /**
+   * when-a-member-fails.md, When watches fail over more slowly: a watch that cannot resume stays
+   * for this long.
+   */
   private static final long CANNOT_RESUME = 10_000;
 
-  /** endpoints-tls-login.md, Connections: the longest pause between two attempts to connect. */
+  /** endpoints.md, Connections: the longest pause between two attempts to connect. */
   static final long RECONNECT = 500;
 
-  /** when-a-member-fails.md, Logins: a login leaves a silent member. */
+  /** when-a-member-fails.md, Authentication during a failure: a login leaves a silent member. */
   private static final long SILENT_LOGIN = 4_000;
 
-  /** endpoints-tls-login.md, Login: the shortest and the longest pause after a timeout. */
+  /** authentication.md: the shortest and the longest pause after a timeout. */
   private static final long FIRST_LOGIN_PAUSE = 500;
 
   private static final long LAST_LOGIN_PAUSE = 8_000;
 
-  /** endpoints-tls-login.md, Login: a refused token is tried again in its first second. */
+  /** authentication.md: a refused token is tried again in its first second. */
   private static final long YOUNG_TOKEN = 1_000;
 
-  /** calls-and-retries.md, When they are retried: the longest backoff. */
+  /** calls-and-retries.md, Backoff and retry budget: the longest backoff. */
   private static final long BACKOFF = 250;
 
-  /** calls-and-retries.md, When they are retried: a stuck read moves to another member. */
+  /** calls-and-retries.md, Backoff and retry budget: a stuck read moves to another member. */
   private static final long STUCK_READ = 1_000 + TICK;
 
   /** when-a-member-fails.md, etcd's timeout of 7 s: for a request that it has lost. */
@@ -86,21 +87,22 @@ final class ManualTimes {
   /** decisions/writes.md: a write searches the history of a slot that was taken from it. */
   private static final int LOST_SLOT_REQUESTS = 10;
 
-  /** endpoints-tls-login.md, Connections: a probe and an attempt to connect time out, alone. */
+  /** endpoints.md, Connections: a probe and an attempt to connect time out, alone. */
   private static final long ONE_ADDRESS = 3_000 + 3_000 + REOPEN;
 
-  /**
-   * endpoints-tls-login.md, Liveness: the steps take up to five round trips, and the retry more.
-   */
+  /** liveness.md: the steps take up to five round trips, and the retry more. */
   private static final int ROUND_TRIPS = 5 + REQUESTS;
 
-  /** endpoints-tls-login.md, Liveness: the most time that large requests get to arrive. */
+  /** liveness.md: the most time that large requests get to arrive. */
   private static final long MAX_UPLOAD = 60_000;
 
   /** The simulation: that time once the client knows the line, which its writer never fills. */
   private static final long KNOWN_UPLOAD = 1_000;
 
-  /** backup-and-restore.md, Logins: a token from before the restore is replaced. */
+  /**
+   * backup-and-restore.md, Authentication after a restore: a token from before the restore is
+   * replaced.
+   */
   static final long OLD_TOKEN = 5_000;
 
   private final ClientTraits client;
@@ -160,7 +162,8 @@ final class ManualTimes {
 
   /**
    * Returns how much longer a watch may stay at a member that has failed. when-a-member-fails.md,
-   * Watches and caches: it waits twice as long after each stall, and longer if it cannot resume.
+   * When watches fail over more slowly: it waits twice as long after each stall, and longer if it
+   * cannot resume.
    */
   long ofPatience(Promise promise, List<LoggedFault> met) {
     if (promise != Promise.EVENT || met.stream().noneMatch(ManualTimes::mayCauseMoves)) {
@@ -173,8 +176,7 @@ final class ManualTimes {
 
   /**
    * Returns what large requests add, which may be on their way to a member that has failed.
-   * endpoints-tls-login.md, Liveness: a read waits a second for them, and nothing does after an
-   * election.
+   * liveness.md: a read waits a second for them, and nothing does after an election.
    *
    * @param knewLine whether the member of a fault had answered one of them before
    */
@@ -239,8 +241,9 @@ final class ManualTimes {
   }
 
   /**
-   * Returns what several faults add beyond their sum. calls-and-retries.md, When they are retried:
-   * a read that has moved once moves again only when it is stuck, and each move doubles that time.
+   * Returns what several faults add beyond their sum. calls-and-retries.md, Backoff and retry
+   * budget: a read that has moved once moves again only when it is stuck, and each move doubles
+   * that time.
    */
   static long ofRepeatedMoves(Promise promise, List<LoggedFault> met) {
     long moves = met.stream().filter(ManualTimes::mayCauseMoves).count();
