@@ -8,26 +8,36 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The messages that the troubleshooting page explains. */
+/** The messages that the two troubleshooting pages explain. */
 final class TroubleshootingPage {
-  private static final Path PAGE = Path.of("../docs/guide/troubleshooting.md");
+  static final Path ERRORS = Path.of("../docs/guide/troubleshooting.md");
+  static final Path WARNINGS = Path.of("../docs/guide/log-warnings.md");
+
   private static final Pattern QUOTE = Pattern.compile("`([^`]+)`");
-  private static final Pattern VARIABLE = Pattern.compile("…|PT\\d+S|\\d+ s\\b");
+  private static final Pattern ENTRY = Pattern.compile("^(?:###|-) `([^`]+)`");
+
+  /** Matches "…", and the durations, verdicts and alarms that the pages spell out. */
+  private static final Pattern VARIABLE =
+      Pattern.compile("…|PT\\d+S|\\d+ s\\b|\\bis [A-Z_]{4,}:?|the (NOSPACE|CORRUPT) alarm");
 
   private TroubleshootingPage() {}
 
-  /** Returns what the first column of the tables quotes, except for single names. */
-  static List<String> messages() {
-    try {
-      return Files.readAllLines(PAGE).stream()
-          .filter(line -> line.startsWith("| `"))
-          .flatMap(row -> QUOTE.matcher(row.substring(0, row.indexOf(" | "))).results())
-          .map(quote -> quote.group(1))
-          .filter(text -> text.contains(" "))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Returns what the first column of the tables of errors quotes, except for single names. */
+  static List<String> errors() {
+    return lines(ERRORS)
+        .filter(line -> line.startsWith("| `"))
+        .flatMap(row -> QUOTE.matcher(row.substring(0, row.indexOf(" | "))).results())
+        .map(quote -> quote.group(1))
+        .filter(text -> text.contains(" "))
+        .toList();
+  }
+
+  /** Returns the log texts with which the headings and list items about warnings begin. */
+  static List<String> warnings() {
+    return lines(WARNINGS)
+        .flatMap(line -> ENTRY.matcher(line).results())
+        .map(entry -> entry.group(1))
+        .toList();
   }
 
   /** Returns the parts of a quoted message that are always the same. */
@@ -35,8 +45,16 @@ final class TroubleshootingPage {
     return VARIABLE.splitAsStream(message).map(String::strip);
   }
 
-  /** Returns whether the page has a row for this text. */
+  /** Returns whether a table of errors has a row for the text of this exception. */
   static boolean explains(String text) {
-    return messages().stream().anyMatch(message -> fixedParts(message).allMatch(text::contains));
+    return errors().stream().anyMatch(message -> fixedParts(message).allMatch(text::contains));
+  }
+
+  private static Stream<String> lines(Path page) {
+    try {
+      return Files.readAllLines(page).stream();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
