@@ -96,7 +96,7 @@ public final class Shards implements AutoCloseable {
     Comparator<String> byLot =
         Comparator.comparing(
             member -> UUID.nameUUIDFromBytes((member + "/" + shard).getBytes(UTF_8)));
-    // The group is empty if its keys were overwritten by hand. Then the locks alone decide.
+    // The group ignores keys that were put without a lease. If it is empty, the locks decide.
     return group.members().keySet().stream().max(byLot).orElse(name).equals(name);
   }
 

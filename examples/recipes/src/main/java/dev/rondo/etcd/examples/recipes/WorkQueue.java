@@ -107,7 +107,7 @@ public final class WorkQueue {
       return false; // another worker was faster
     }
     KeyValue job = read.get(0).kvs().get(0);
-    // A count is valid only at its job's revision, so a job that was put again starts at zero.
+    // A job that was put again has a newer revision than its counter, and so starts at zero.
     long attempts =
         read.get(1).kvs().stream()
             .filter(count -> count.modRevision().equals(job.modRevision()))
