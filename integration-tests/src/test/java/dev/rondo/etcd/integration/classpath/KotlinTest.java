@@ -7,6 +7,7 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the code of the page about Kotlin with Kotlin's compiler, and runs it. */
-@FullRun.Programs
 class KotlinTest {
   private static final Path PAGE = Path.of("../docs/integrations/kotlin.md");
   private static final String COMPILER = "org.jetbrains.kotlin:kotlin-compiler:2.1.21";
@@ -54,6 +54,13 @@ class KotlinTest {
   }
 
   @Test
+  @CiOnly
+  void theCodeOfThePageCompiles() {
+    assertThat(folder.resolve("ShopKt.class")).as("the compiled code of %s", PAGE).exists();
+  }
+
+  @Test
+  @FullRun.Programs
   void aCancelledCoroutineLeavesALockBehindUnlessItUsesTheFormOfThePage() throws Exception {
     assertThat(run("CancellationsKt"))
         .containsSubsequence(
@@ -66,6 +73,7 @@ class KotlinTest {
   }
 
   @Test
+  @FullRun.Programs
   void theProgramOfThePageRuns() throws Exception {
     assertThat(run("ShopKt"))
         .containsSubsequence(
@@ -93,7 +101,7 @@ class KotlinTest {
             source.toString(),
             "src/test/resources/kotlin/Cancellations.kt");
     ProgramResult result = JavaProgram.run(Duration.ofMinutes(5), List.of(), arguments);
-    assertThat(result.code()).as(result.output()).isZero();
+    assertThat(result.code()).as("compiling %s:%n%s", PAGE, result.output()).isZero();
   }
 
   private static Stream<String> run(String program) throws Exception {

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.integration.messages;
 
+import static java.util.stream.Collectors.joining;
+
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,9 +19,12 @@ final class TroubleshootingPage {
   private static final Pattern QUOTE = Pattern.compile("`([^`]+)`");
   private static final Pattern ENTRY = Pattern.compile("^(?:###|-) `([^`]+)`");
 
+  private static final String VERDICTS =
+      Stream.of(MemberVerdict.values()).map(Enum::name).collect(joining("|"));
+
   /** Matches "…", and the durations, verdicts and alarms that the pages spell out. */
   private static final Pattern VARIABLE =
-      Pattern.compile("…|PT\\d+S|\\d+ s\\b|\\bis [A-Z_]{4,}:?|the (NOSPACE|CORRUPT) alarm");
+      Pattern.compile("…|PT\\d+S|\\d+ s\\b|\\bis (" + VERDICTS + "):?|the (NOSPACE|CORRUPT) alarm");
 
   private TroubleshootingPage() {}
 

@@ -13,11 +13,13 @@ import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.NettySslContext;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionTls;
 import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Ports;
@@ -33,13 +35,91 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the snippets of the guide that need TLS, a proxy, NAT or authentication. */
+/** Runs the snippets of the guide that configure how the client connects to the members. */
 @Timeout(60)
 class ConnectionGuideTest {
+  private final List<Object> shown = new CopyOnWriteArrayList<>();
+
+  @Test
+  void aClientWritesOnceItIsReady() {
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      List<String> endpoints = cluster.endpoints();
+
+      try (Etcd etcd = Etcd.builder().endpoints(endpoints).build()) {
+        etcd.awaitReady(Duration.ofSeconds(10)); // optional, because calls wait anyway
+        etcd.kv().put("orders/17", "paid");
+      }
+
+      assertOrderIsPaid(endpoints);
+    }
+  }
+
+  @Test
+  void aClientWritesWithAnotherPickPolicy() {
+    try (CompanionCluster cluster = CompanionCluster.builder().members(3).start()) {
+      List<String> endpoints = cluster.endpoints();
+
+      try (Etcd etcd =
+          Etcd.builder().endpoints(endpoints).policy(PickPolicy.LEADER_FIRST).build()) {
+        etcd.kv().put("orders/17", "paid");
+      }
+
+      assertOrderIsPaid(endpoints);
+    }
+  }
+
+  @Test
+  void aClientWritesWithALongerProbeTimeout() {
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      List<String> endpoints = cluster.endpoints();
+
+      Etcd etcd =
+          Etcd.builder()
+              .endpoints(endpoints)
+              .liveness(Duration.ofMillis(100), Duration.ofSeconds(3))
+              .build();
+      try (etcd) {
+        etcd.kv().put("orders/17", "paid");
+      }
+
+      assertOrderIsPaid(endpoints);
+    }
+  }
+
+  private static void assertOrderIsPaid(List<String> endpoints) {
+    try (Etcd etcd = Etcd.builder().endpoints(endpoints).build()) {
+      assertThat(etcd.kv().get("orders/17").orElseThrow().value().utf8()).isEqualTo("paid");
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the snippet only keeps its watch open
+  void aClientOfThreeMembersReadsItsExactlyOnceWrite() {
+    try (CompanionCluster cluster = CompanionCluster.builder().members(3).start()) {
+      List<String> endpoints = cluster.endpoints();
+
+      try (Etcd etcd = Etcd.builder().endpoints(endpoints).exactlyOnce().build();
+          Watch orders =
+              etcd.kv().watch(KeyRange.prefix("orders/"), batch -> show(batch.events()))) {
+        etcd.kv().put("orders/17", "paid");
+        show(etcd.kv().get("orders/17"));
+      }
+
+      assertThat(shown)
+          .filteredOn(Optional.class::isInstance)
+          .singleElement()
+          .isNotEqualTo(Optional.empty());
+    }
+  }
+
+  private void show(Object what) {
+    shown.add(what);
+  }
 
   @Test
   void aClientWithoutACertificateConnectsOnceItsTlsIsReplaced() throws IOException {

@@ -39,6 +39,12 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
     return Stream.concat(manual().stream(), Stream.of(javadoc())).toList();
   }
 
+  /** Returns whether {@link #manual} includes the page at this absolute path. */
+  static boolean isInManual(Path page) {
+    return MANUAL.stream()
+        .anyMatch(path -> page.startsWith(ROOT.resolve(path).toAbsolutePath().normalize()));
+  }
+
   static List<DocumentedPage> manual() throws IOException {
     List<DocumentedPage> pages = new ArrayList<>();
     for (String path : MANUAL) {

@@ -1,13 +1,16 @@
 package dev.rondo.etcd.integration.packaging;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.ManualPage;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,12 +20,43 @@ import org.junit.jupiter.api.io.TempDir;
 class PagesTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Path DOCS = ROOT.resolve("docs");
-  private static final Pattern LINK = Pattern.compile("]\\((?!https?://)([^)]+)\\)");
+  private static final Pattern LINK = Pattern.compile("(?:]\\(|<img src=\")(?!https?://)([^)\"]+)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
   private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
-  /** Marks a page that exists only so that old links still lead somewhere. */
-  private static final String MOVED = "This page has moved.";
+  /**
+   * The number of Java blocks on each page whose samples a test of its own compiles. {@link
+   * SamplesTest} compiles all blocks of {@code docs/guide} and {@code docs/production.md}.
+   */
+  private static final Map<String, Integer> SAMPLES_WITH_OWN_TEST =
+      Map.ofEntries(
+          entry("README.md", 2),
+          entry("docs/coming-from-jetcd.md", 2),
+          entry("docs/getting-started.md", 2),
+          entry("docs/integrations/grpc.md", 1),
+          entry("docs/integrations/spring-boot.md", 3),
+          entry("docs/integrations/spring-boot-configuration.md", 2),
+          entry("docs/integrations/spring-cloud.md", 1),
+          entry("docs/integrations/spring-integration.md", 2),
+          entry("docs/integrations/testcontainers.md", 2),
+          entry("docs/recipes/configuration.md", 1),
+          entry("docs/recipes/elected-job.md", 2),
+          entry("docs/recipes/shards.md", 1),
+          entry("docs/recipes/work-queue.md", 1));
+
+  @Test
+  void noPageHasAJavaSampleThatNoTestCompiles() throws IOException {
+    assertThat(pages())
+        .filteredOn(page -> !DocumentedPage.isInManual(page.file()))
+        .filteredOn(
+            page -> page.blocks("java").size() != SAMPLES_WITH_OWN_TEST.getOrDefault(name(page), 0))
+        .as("pages with new or removed samples: test each sample, and update SAMPLES_WITH_OWN_TEST")
+        .isEmpty();
+  }
+
+  private static String name(ManualPage page) {
+    return ROOT.relativize(page.file()).toString().replace(File.separatorChar, '/');
+  }
 
   @Test
   void noLinkIsDead() throws IOException {
@@ -43,16 +77,19 @@ class PagesTest {
             ## The `new` name
 
             [a](#old-name) [b](page.md#the-new-name) [c](#missing) [d](missing.md)
+            <img src="missing.png" alt="e">
             """);
 
     assertThat(links(new ManualPage(file)).filter(Link::isDead))
-        .containsExactly(new Link(file, "#missing"), new Link(file, "missing.md"));
+        .containsExactly(
+            new Link(file, "#missing"),
+            new Link(file, "missing.md"),
+            new Link(file, "missing.png"));
   }
 
   @Test
   void noLinkLeadsToAPageThatHasMoved() throws IOException {
-    List<Path> moved =
-        pages().stream().filter(page -> page.text().contains(MOVED)).map(ManualPage::file).toList();
+    List<Path> moved = pages().stream().filter(PagesTest::hasMoved).map(ManualPage::file).toList();
 
     assertThat(pages().stream().flatMap(PagesTest::links))
         .filteredOn(link -> moved.contains(link.target()))
@@ -64,7 +101,7 @@ class PagesTest {
     ManualPage index = new ManualPage(DOCS.resolve("README.md"));
 
     assertThat(pages())
-        .filteredOn(page -> !page.text().contains(MOVED))
+        .filteredOn(page -> !hasMoved(page))
         .map(ManualPage::file)
         .filteredOn(file -> file.startsWith(DOCS) && !file.equals(index.file()))
         .isSubsetOf(links(index).map(Link::target).toList());
@@ -93,6 +130,11 @@ class PagesTest {
           .map(ManualPage::new)
           .toList();
     }
+  }
+
+  /** Returns whether a page exists only so that old links still lead somewhere. */
+  private static boolean hasMoved(ManualPage page) {
+    return page.text().lines().anyMatch(line -> line.startsWith("This page has moved."));
   }
 
   private static Stream<Link> links(ManualPage page) {

@@ -8,7 +8,10 @@ import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +35,19 @@ class SamplesTest {
   private static final List<Path> RUN_ELSEWHERE =
       List.of(sourceOf(GuideTest.class), sourceOf(ConnectionGuideTest.class), INSTRUMENTS);
 
+  /** The tests that run the first sample of each page of the guide, and check its result. */
+  private static final List<Class<?>> GUIDE_TESTS =
+      List.of(GuideTest.class, ConnectionGuideTest.class, CoordinationGuideTest.class);
+
+  /** The pages of the guide that have no Java sample. */
+  private static final Set<String> WITHOUT_SAMPLE =
+      Set.of(
+          "corrupt-member.md",
+          "endpoints-tls-login.md",
+          "log-warnings.md",
+          "process-images.md",
+          "rolling-restart.md");
+
   /** The samples are not run here, so nothing needs to listen at these endpoints. */
   private static final List<String> ENDPOINTS =
       List.of("http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3");
@@ -52,11 +68,39 @@ class SamplesTest {
         .toList();
   }
 
+  @ParameterizedTest
+  @MethodSource("guidePages")
+  void theFirstSampleOfAGuidePageIsPartOfATest(ManualPage page) throws IOException {
+    List<String> samples = page.blocks("java");
+    assertThat(samples).as("the samples of %s", page).isNotEmpty();
+    DocumentedExample first = new DocumentedExample(page + " 1", samples.get(0));
+    List<String> sources = new ArrayList<>();
+    for (Class<?> test : GUIDE_TESTS) {
+      sources.add(Files.readString(sourceOf(test)));
+    }
+
+    assertThat(sources.stream().anyMatch(first::isPartOf))
+        .as("whether the first sample of %s is part of one of %s", page, GUIDE_TESTS)
+        .isTrue();
+  }
+
+  static List<ManualPage> guidePages() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("../docs/guide"))) {
+      return files
+          .filter(file -> !WITHOUT_SAMPLE.contains(file.getFileName().toString()))
+          .sorted()
+          .map(ManualPage::new)
+          .toList();
+    }
+  }
+
   @Test
   void theProgramsOfThePageAboutJetcdCompile(@TempDir Path folder) throws IOException {
     ManualPage page = new ManualPage(Path.of("../docs/coming-from-jetcd.md"));
 
-    assertThat(page.compileClasses(folder)).hasSameSizeAs(page.blocks("java"));
+    assertThat(page.compileClasses(folder))
+        .as("the classes of %s", page)
+        .hasSameSizeAs(page.blocks("java"));
   }
 
   @Test

@@ -22,7 +22,11 @@ class SpringSamplesTest {
 
   @Test
   void theClassesOfTheSpringBootPageCompile() throws IOException {
-    assertThat(page("spring-boot.md").compileClasses(folder)).containsExactly("Shop", "ShopTest");
+    ManualPage page = page("spring-boot.md");
+
+    assertThat(page.compileClasses(folder))
+        .as("the classes of %s", page)
+        .containsExactly("Shop", "ShopTest");
   }
 
   @Test

@@ -19,6 +19,6 @@ class SpringCloudSampleTest {
   void theApplicationOfThePageCompiles(@TempDir Path folder) throws IOException {
     ManualPage page = new ManualPage(Path.of("../../docs/integrations/spring-cloud.md"));
 
-    assertThat(page.compileClasses(folder)).containsExactly("Orders");
+    assertThat(page.compileClasses(folder)).as("the classes of %s", page).containsExactly("Orders");
   }
 }
