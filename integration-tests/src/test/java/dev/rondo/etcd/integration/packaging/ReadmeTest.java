@@ -84,7 +84,7 @@ class ReadmeTest {
 
   @Test
   void theReadmeStaysShort() {
-    assertThat(README.text().lines()).hasSizeLessThanOrEqualTo(190);
+    assertThat(README.text().lines()).hasSizeLessThanOrEqualTo(170);
   }
 
   @Test
