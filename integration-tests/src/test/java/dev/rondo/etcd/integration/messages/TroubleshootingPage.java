@@ -3,9 +3,7 @@ package dev.rondo.etcd.integration.messages;
 import static java.util.stream.Collectors.joining;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import dev.rondo.etcd.testing.ManualPage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,8 +11,8 @@ import java.util.stream.Stream;
 
 /** The messages that the two troubleshooting pages explain. */
 final class TroubleshootingPage {
-  static final Path ERRORS = Path.of("../docs/guide/troubleshooting.md");
-  static final Path WARNINGS = Path.of("../docs/guide/log-warnings.md");
+  static final ManualPage ERRORS = new ManualPage(Path.of("../docs/guide/troubleshooting.md"));
+  static final ManualPage WARNINGS = new ManualPage(Path.of("../docs/guide/log-warnings.md"));
 
   private static final Pattern QUOTE = Pattern.compile("`([^`]+)`");
   private static final Pattern ENTRY = Pattern.compile("^(?:###|-) `([^`]+)`");
@@ -22,15 +20,20 @@ final class TroubleshootingPage {
   private static final String VERDICTS =
       Stream.of(MemberVerdict.values()).map(Enum::name).collect(joining("|"));
 
-  /** Matches "…", and the durations, verdicts and alarms that the pages spell out. */
-  private static final Pattern VARIABLE =
-      Pattern.compile("…|PT\\d+S|\\d+ s\\b|\\bis (" + VERDICTS + "):?|the (NOSPACE|CORRUPT) alarm");
+  /** Matches "…", and the durations that the pages spell out. */
+  private static final Pattern VARIABLE = Pattern.compile("…|PT\\d+S|\\d+ s\\b");
+
+  /** The page of warnings spells out each verdict and alarm, so that a search finds them. */
+  private static final Pattern VERDICT_OR_ALARM =
+      Pattern.compile("\\bis (" + VERDICTS + "):?|the (NOSPACE|CORRUPT) alarm");
 
   private TroubleshootingPage() {}
 
   /** Returns what the first column of the tables of errors quotes, except for single names. */
   static List<String> errors() {
-    return lines(ERRORS)
+    return ERRORS
+        .text()
+        .lines()
         .filter(line -> line.startsWith("| `"))
         .flatMap(row -> QUOTE.matcher(row.substring(0, row.indexOf(" | "))).results())
         .map(quote -> quote.group(1))
@@ -40,7 +43,9 @@ final class TroubleshootingPage {
 
   /** Returns the log texts with which the headings and list items about warnings begin. */
   static List<String> warnings() {
-    return lines(WARNINGS)
+    return WARNINGS
+        .text()
+        .lines()
         .flatMap(line -> ENTRY.matcher(line).results())
         .map(entry -> entry.group(1))
         .toList();
@@ -56,11 +61,8 @@ final class TroubleshootingPage {
     return errors().stream().anyMatch(message -> fixedParts(message).allMatch(text::contains));
   }
 
-  private static Stream<String> lines(Path page) {
-    try {
-      return Files.readAllLines(page).stream();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Returns a quoted warning with "…" in place of a verdict or an alarm, as the code has it. */
+  static String withoutVerdictOrAlarm(String warning) {
+    return VERDICT_OR_ALARM.matcher(warning).replaceAll("…");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Advice;
+import dev.rondo.etcd.testing.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,9 @@ class TroubleshootingPageTest {
 
     assertAllExist(
         TroubleshootingPage.WARNINGS,
-        TroubleshootingPage.warnings(),
+        TroubleshootingPage.warnings().stream()
+            .map(TroubleshootingPage::withoutVerdictOrAlarm)
+            .toList(),
         sources() + FOREIGN + assembled);
   }
 
@@ -39,7 +42,7 @@ class TroubleshootingPageTest {
         .allMatch(code -> TroubleshootingPage.explains(String.valueOf(code.text())));
   }
 
-  private static void assertAllExist(Path page, List<String> messages, String texts) {
+  private static void assertAllExist(ManualPage page, List<String> messages, String texts) {
     assertThat(messages)
         .hasSizeGreaterThan(50)
         .filteredOn(message -> !TroubleshootingPage.fixedParts(message).allMatch(texts::contains))

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @CiOnly
 class SamplesTest {
   private static final String PAGES = "dev.rondo.etcd.integration.packaging.DocumentedPage#manual";
+  private static final Path GUIDE = Path.of("../docs/guide");
 
   /** Has libraries that this module lacks. {@code ObservabilityTest} runs it. */
   private static final Path INSTRUMENTS =
@@ -84,8 +85,16 @@ class SamplesTest {
         .isTrue();
   }
 
+  @Test
+  void thePagesThatAreListedAsHavingNoSampleHaveNone() {
+    assertThat(WITHOUT_SAMPLE)
+        .filteredOn(name -> !new ManualPage(GUIDE.resolve(name)).blocks("java").isEmpty())
+        .as("pages that have a sample, and must be removed from WITHOUT_SAMPLE")
+        .isEmpty();
+  }
+
   static List<ManualPage> guidePages() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("../docs/guide"))) {
+    try (Stream<Path> files = Files.list(GUIDE)) {
       return files
           .filter(file -> !WITHOUT_SAMPLE.contains(file.getFileName().toString()))
           .sorted()

@@ -50,16 +50,8 @@ class SettingsPageTest {
   @Test
   void listsEverySettingExactlyOnce() {
     List<String> documented = rows().stream().map(Row::name).toList();
-    List<String> actual = settings(setter -> true);
 
-    assertThat(actual)
-        .filteredOn(setting -> !documented.contains(setting))
-        .as("settings without a row in %s", PAGE)
-        .isEmpty();
-    assertThat(documented)
-        .filteredOn(row -> !actual.contains(row))
-        .as("rows in %s for settings that do not exist", PAGE)
-        .isEmpty();
+    assertPageListsExactly("settings", settings(setter -> true), documented);
     assertThat(documented).as("rows in %s", PAGE).doesNotHaveDuplicates();
   }
 
@@ -84,13 +76,18 @@ class SettingsPageTest {
             .filter(name -> !name.contains("health.")) // not a setting of the client
             .toList();
 
+    assertPageListsExactly("Spring properties", actual, documented);
+  }
+
+  private static void assertPageListsExactly(
+      String kind, List<String> actual, List<String> documented) {
     assertThat(actual)
-        .filteredOn(property -> !documented.contains(property))
-        .as("Spring properties missing from %s", PAGE)
+        .filteredOn(name -> !documented.contains(name))
+        .as("%s missing from %s", kind, PAGE)
         .isEmpty();
     assertThat(documented)
-        .filteredOn(property -> !actual.contains(property))
-        .as("unknown Spring properties in %s", PAGE)
+        .filteredOn(name -> !actual.contains(name))
+        .as("%s in %s that do not exist", kind, PAGE)
         .isEmpty();
   }
 
