@@ -54,7 +54,8 @@ final class ConnectTimeout {
       stalled += TICK;
     } else {
       quietFor += TICK;
-      if (quietFor == Limits.LATE) { // the server hangs, and may be worth another attempt
+      if (quietFor
+          == Limits.CONNECT_HANG_TIME) { // the server hangs, and may be worth another attempt
         onHang.run();
       }
     }

@@ -119,7 +119,8 @@ final class Judge {
             ? Math.min(Limits.STALE_AFTER, QuorumRules.untilHeartbeat(member, heartbeat) - TICK)
             : TickClock.UNTIL_STARTED;
     for (WaitingRequest request : member.connection.requests()) {
-      boolean isNewLogin = request.purpose() == Purpose.LOGIN && request.age() <= Limits.LATE;
+      boolean isNewLogin =
+          request.purpose() == Purpose.LOGIN && request.age() <= Limits.LoginLimits.OVERDUE_TIME;
       pause = Math.min(pause, isNewLogin ? 0 : SilenceRules.untilDue(member, request) - TICK);
     }
     return pause;

@@ -145,7 +145,8 @@ final class LagRules {
     if (voters.stream().allMatch(member -> member.lag instanceof Lag.Behind)) {
       answered.forEach(best -> best.lag = new Lag.Current());
     }
-    long grace = Math.max(Math.min(open.ticks() * TICK, Limits.BUSY), open.settledAt() - now);
+    long grace =
+        Math.max(Math.min(open.ticks() * TICK, Limits.MAX_CATCH_UP_GRACE), open.settledAt() - now);
     return new Round.Closed(open.unansweredAt(), now + grace);
   }
 

@@ -49,7 +49,7 @@ final class LoginPatience {
   static boolean needsTerm(Assessment member) {
     return member.connection.isBalancer()
         && member.now - member.life.probedAt() >= Limits.REPEAT
-        && member.connection.has(Purpose.LOGIN, login -> login.age() >= Limits.LATE);
+        && member.connection.has(Purpose.LOGIN, login -> login.age() >= LoginLimits.OVERDUE_TIME);
   }
 
   /** Returns whether a login should leave its member. */
@@ -84,7 +84,7 @@ final class LoginPatience {
   private static boolean isStranded(Assessment member, WaitingRequest login) {
     return login.moves() == 0
         && member.verdict() == MemberVerdict.ISOLATED
-        && member.quorum.awaitedFor() >= Limits.LATE
+        && member.quorum.awaitedFor() >= LoginLimits.QUORUM_WAIT
         && member.lag instanceof Lag.Behind behind
         && member.life.isPromptSince(behind.foundAt());
   }

@@ -58,7 +58,7 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
 
     /** Returns whether a probe was answered after this time, and the member has no queue. */
     boolean isPromptSince(long time) {
-      return probedAt - time >= 0 && responseTime < Limits.BUSY;
+      return probedAt - time >= 0 && responseTime < Limits.BUSY_RESPONSE_TIME;
     }
   }
 

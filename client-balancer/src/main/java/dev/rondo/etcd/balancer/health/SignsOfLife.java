@@ -63,7 +63,7 @@ public final class SignsOfLife {
   public void probeAnswered(long took) {
     time.probeAnswered(took);
     probedAt = clock.nanoTime();
-    if (took >= Limits.BUSY) {
+    if (took >= Limits.BUSY_RESPONSE_TIME) {
       busyAt = probedAt;
     }
   }

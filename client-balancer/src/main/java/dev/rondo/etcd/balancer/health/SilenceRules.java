@@ -77,7 +77,7 @@ final class SilenceRules {
         && probed.isNeeded()
         && !member.life.isHeard()
         && (probed.waited() == 0
-            || (probed.waited() % Limits.BUSY == 0
+            || (probed.waited() % Limits.COMPARISON_INTERVAL == 0
                 && (probed.allowance() > 0 || isLineCrowded(member))));
   }
 
@@ -172,7 +172,7 @@ final class SilenceRules {
     long bytes =
         lateBytes(quiet, UploadLimits.MAX_SMALL_BYTES)
             + quiet.others.stream().mapToLong(other -> lateBytes(other, Long.MAX_VALUE)).sum();
-    return bytes * UploadLimits.SLOWEST_BYTE > Limits.LATE;
+    return bytes * UploadLimits.SLOWEST_BYTE > UploadLimits.SATURATING_UPLOAD_TIME;
   }
 
   private static long lateBytes(Assessment member, long maxSize) {

@@ -51,7 +51,10 @@ public final class StreamProgress {
     stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;
     if (behindFor >= 0 && reached >= Math.min(target, latest)) { // a restore lowers the latest
-      behindFor = behindFor == 0 ? -TICK : -Limits.LATE; // a pause between progress requests
+      behindFor =
+          behindFor == 0
+              ? -TICK
+              : -Limits.PROGRESS_REQUEST_INTERVAL; // a pause between progress requests
     } else if (!canAsk) {
       behindFor = -TICK;
     }

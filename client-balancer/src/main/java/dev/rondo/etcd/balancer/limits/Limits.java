@@ -29,14 +29,59 @@ public record Limits(
   public static final long PROMPT = millis(100);
 
   /**
-   * A member that takes this long for a probe has a queue, or is on another continent. So members
-   * get this long to catch up after a stall that they shared, and to answer before they are asked
-   * again.
+   * The probe response time from which a member counts as busy. A member that takes this long has a
+   * queue of requests, or is on another continent.
    */
-  public static final long BUSY = millis(200);
+  public static final long BUSY_RESPONSE_TIME = millis(200);
 
-  /** However slow the cluster is, a request that has waited this long is worth a probe. */
-  public static final long LATE = millis(500);
+  /**
+   * The longest grace period in which members may catch up after a stall that they shared. A busy
+   * member needs about this long to respond.
+   */
+  public static final long MAX_CATCH_UP_GRACE = millis(200);
+
+  /**
+   * The interval at which the other members are probed again while a probe waits behind uploads. A
+   * busy member needs about this long to respond.
+   */
+  public static final long COMPARISON_INTERVAL = millis(200);
+
+  /**
+   * How long a single response must have been arriving before the network counts as saturated. A
+   * shorter transfer delays other responses no more than a busy member does.
+   */
+  public static final long SATURATING_TRANSFER_TIME = millis(200);
+
+  /**
+   * The shortest gap in the data of a partly received message after which the message counts as
+   * stuck. A busy member explains any shorter gap.
+   */
+  private static final long MIN_MESSAGE_GAP = millis(200);
+
+  /**
+   * The most that slow reads or quorum probes can raise the time after which a read or a quorum
+   * probe is overdue. However slow the cluster is, a request that has waited this long is worth a
+   * probe.
+   */
+  private static final long MAX_OVERDUE_READ_TIME = millis(500);
+
+  /**
+   * The shortest time after which a call other than a linearizable read is overdue. These calls
+   * only fail over once they are stuck, so an earlier probe would not help them.
+   */
+  private static final long MIN_OVERDUE_CALL_TIME = millis(500);
+
+  /**
+   * The delay between the response to one watch progress request and the next request. It limits
+   * the load on etcd to about two requests per second for each stream.
+   */
+  public static final long PROGRESS_REQUEST_INTERVAL = millis(500);
+
+  /**
+   * How long a connection attempt may make no progress before the client considers a second
+   * attempt. A handshake with a healthy member takes much less.
+   */
+  public static final long CONNECT_HANG_TIME = millis(500);
 
   /** etcd's default. It is also the least that a new leader adds to each lease. */
   public static final long ELECTION_TIMEOUT = millis(1_000);
@@ -139,22 +184,23 @@ public record Limits(
 
   /** A quorum probe is late after this time: 100 ms, at most 2 s. */
   public long lateProbe() {
-    return atLeast(clamp(2 * quorumTime, settings.quietThreshold().toNanos(), LATE), 2);
+    return atLeast(
+        clamp(2 * quorumTime, settings.quietThreshold().toNanos(), MAX_OVERDUE_READ_TIME), 2);
   }
 
   /** The same for a linearizable read. All reads may be large: 100 ms, at most 2 s. */
   public long lateRead() {
-    return max(lateProbe(), min(wholeTicks(2 * readTime), LATE));
+    return max(lateProbe(), min(wholeTicks(2 * readTime), MAX_OVERDUE_READ_TIME));
   }
 
   /** The same for other calls, which only move once they are stuck: 500 ms, at most 2 s. */
   public long lateCall() {
-    return max(lateProbe(), LATE);
+    return max(lateProbe(), MIN_OVERDUE_CALL_TIME);
   }
 
   /** Requests that wait this long may be queued in a full line: 200 ms, at most 3 s. */
   public long lateUpload() {
-    return atLeast(BUSY, 3);
+    return atLeast(UploadLimits.MIN_OVERDUE_TIME, 3);
   }
 
   /**
@@ -206,7 +252,7 @@ public record Limits(
 
   /** A message that has arrived for this time is stuck after a pause of 200 ms, at most 1 s. */
   public static long stuckMessage(long arrivedFor) {
-    return min(BUSY + 2 * arrivedFor, MAX_ESTIMATE);
+    return min(MIN_MESSAGE_GAP + 2 * arrivedFor, MAX_ESTIMATE);
   }
 
   /**
@@ -267,6 +313,18 @@ public record Limits(
     /** A measurement loses most of its weight once later uploads have taken this long. */
     public static final long MEMORY = millis(1_000);
 
+    /**
+     * The shortest wait after which a request may be queued in a saturated link. A busy member
+     * explains any shorter wait.
+     */
+    private static final long MIN_OVERDUE_TIME = millis(200);
+
+    /**
+     * The link counts as saturated if the overdue requests would take longer than this to upload at
+     * the slowest assumed speed. Such a queue can delay a probe beyond the default probe timeout.
+     */
+    public static final long SATURATING_UPLOAD_TIME = millis(500);
+
     private UploadLimits() {}
   }
 
@@ -285,6 +343,15 @@ public record Limits(
      * The same while a fleet may be logging in, whose hashes can keep a member silent for seconds.
      */
     public static final long BUSY_SILENCE = millis(4_000);
+
+    /** The age from which a login is overdue. One password hash takes much less. */
+    public static final long OVERDUE_TIME = millis(500);
+
+    /**
+     * How long a quorum probe must be unanswered before a login fails over from an isolated member.
+     * A member that is only busy with hashing can delay the probe for a short time too.
+     */
+    public static final long QUORUM_WAIT = millis(500);
 
     private LoginLimits() {}
   }
@@ -354,6 +421,12 @@ public record Limits(
     /** Mostly answers earn these, so a balancer that answers nothing gets few further requests. */
     public static final Budget.Terms PROBE_REPEATS = new Budget.Terms(12, IDLE);
 
+    /**
+     * The backoff step between repeated probes while an L7 load balancer is only suspected. It
+     * gives a busy member time to respond.
+     */
+    public static final long SUSPECTED_PROBE_BACKOFF = millis(200);
+
     private BalancerLimits() {}
   }
 
@@ -383,6 +456,18 @@ public record Limits(
      * is parsed.
      */
     public static final int MAX_RESPONSE_BYTES = 128 * 1_024;
+
+    /**
+     * The time from which a failed probe counts as timed out instead of rejected. A member rejects
+     * a request immediately, so a later error means that the probe was waiting for something.
+     */
+    public static final long MAX_REJECTION_TIME = millis(500);
+
+    /**
+     * How long a request with a token must be unanswered before the client checks the token. The
+     * check costs several requests, so it is reserved for requests that are clearly overdue.
+     */
+    public static final long TOKEN_CHECK_DELAY = millis(500);
 
     private ProbeLimits() {}
   }
@@ -462,6 +547,12 @@ public record Limits(
     /** The extra hop from a follower to a leader in the same zone takes less. */
     private static final long HOP = millis(1);
 
+    /**
+     * The time after which a read is overdue if there are too few measurements, or if only outliers
+     * suggest a longer time. It is far above the latency of a normal read.
+     */
+    private static final long FALLBACK_OVERDUE_TIME = millis(500);
+
     private SlowLimits() {}
 
     /**
@@ -478,8 +569,12 @@ public record Limits(
      */
     public static long lateAfter(RecentCalls reads) {
       long most =
-          max(LATE, 2 * min(reads.latest(READS_IN_A_ROW, 0).getMin(), ProbeLimits.MAX_TIMEOUT));
-      return reads.count() < READS_IN_A_ROW ? LATE : clamp(2 * reads.secondLongest(), NOISE, most);
+          max(
+              FALLBACK_OVERDUE_TIME,
+              2 * min(reads.latest(READS_IN_A_ROW, 0).getMin(), ProbeLimits.MAX_TIMEOUT));
+      return reads.count() < READS_IN_A_ROW
+          ? FALLBACK_OVERDUE_TIME
+          : clamp(2 * reads.secondLongest(), NOISE, most);
     }
 
     /** A probe stalls if it is so far behind the steadiest member: 10 ms, at most 1.01 s. */

@@ -59,7 +59,7 @@ record ProbeResponse<R>(@Nullable R message, ResponseHeader header, Status statu
     if (isServed()) {
       return ProbeResult.ANSWERED;
     }
-    boolean hasWaited = took >= Limits.LATE;
+    boolean hasWaited = took >= Limits.ProbeLimits.MAX_REJECTION_TIME;
     return switch (code()) {
       case DEADLINE_EXCEEDED, SERVER_DEADLINE_EXCEEDED -> ProbeResult.TIMED_OUT;
       case NO_LEADER, LEADER_CHANGED -> ProbeResult.REFUSED;

@@ -6,7 +6,6 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.limits.Budget;
-import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import java.time.Duration;
@@ -73,7 +72,10 @@ final class RepeatedProbe<R> {
       }
       unanswered.set(sent++);
     }
-    long late = isKnown ? health.limits().lateAtBalancer() : (earlier + 1) * Limits.BUSY;
+    long late =
+        isKnown
+            ? health.limits().lateAtBalancer()
+            : (earlier + 1) * BalancerLimits.SUSPECTED_PROBE_BACKOFF;
     scheduler.after(Duration.ofNanos(late), () -> sendAfter(earlier + 1));
     request.accept(response -> ended(earlier, response));
   }

@@ -173,7 +173,9 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns the token of this attempt if that is late, and may wait for it; or else null. */
   public @Nullable Token awaitedToken() {
-    return mayWaitForToken() && age() >= Limits.LATE ? attempt.token() : null;
+    return mayWaitForToken() && age() >= Limits.ProbeLimits.TOKEN_CHECK_DELAY
+        ? attempt.token()
+        : null;
   }
 
   /** Gives this request, and those behind it, no more time for its upload. */

@@ -308,7 +308,7 @@ public final class EndpointConnection {
 
   /** Returns whether a message has been arriving for so long that it may saturate the network. */
   public boolean isSaturated() {
-    return isReceivingFor(Limits.BUSY);
+    return isReceivingFor(Limits.SATURATING_TRANSFER_TIME);
   }
 
   /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */
