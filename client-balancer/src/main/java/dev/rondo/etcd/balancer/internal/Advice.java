@@ -36,10 +36,10 @@ public final class Advice {
         case NONE -> reason;
         case PLAIN_WRITE ->
             code.category() == Code.Category.RETRY_LATER && code != Code.NOT_ETCD
-                ? read + ", or let exactlyOnce() do that"
+                ? read + ", or use exactlyOnce() so that the client can retry safely"
                 : read;
         case EXACTLY_ONCE_WRITE -> read;
-        case OTHER_CHANGE -> reason + CHANGE + ": check before a retry";
+        case OTHER_CHANGE -> reason + CHANGE + ": check whether it took effect before you retry";
       };
     }
   }
@@ -50,20 +50,21 @@ public final class Advice {
         switch (code) {
           case USER_EMPTY ->
               "The cluster requires a login: set user(name, password) on the builder";
-          case NO_LEADER -> "Check that a majority of the members run and reach each other";
+          case NO_LEADER ->
+              "Check that a majority of the members are running and can reach each other";
           case REQUEST_TOO_LARGE ->
-              "Send less at once, or raise etcd's --max-request-bytes (1.5 MiB by default)";
+              "Send smaller requests, or raise etcd's --max-request-bytes (1.5 MiB by default)";
           case RESPONSE_TOO_LARGE ->
-              "Read less at once with limit(...) or scan(...), or raise maxResponseBytes, whose default"
-                  + " depends on -Xmx and -XX:MaxDirectMemorySize";
+              "Read fewer keys per call with limit(...) or scan(...), or raise maxResponseBytes,"
+                  + " whose default depends on -Xmx and -XX:MaxDirectMemorySize";
           case TOO_MANY_OPS ->
               "Split the transaction, or raise etcd's --max-txn-ops (128 by default)";
           case DUPLICATE_KEY -> "Write each key only once in a transaction";
           case LEASE_NOT_FOUND ->
-              "It has expired or was revoked; keep(ttl) renews a lease, grant(ttl) does not";
+              "The lease has expired or was revoked; keep(ttl) renews a lease, grant(ttl) does not";
           case COMPACTED -> "Use a newer revision";
-          case FUTURE_REVISION -> "Use a revision from a result of this cluster";
-          case NO_SPACE -> "Compact, defragment each member, and disarm the alarm";
+          case FUTURE_REVISION -> "Use a revision that this cluster has returned";
+          case NO_SPACE -> "Compact the history, defragment each member, and disarm the alarm";
           case CORRUPT ->
               "Compare the members' hashes, replace the damaged member, and disarm the alarm";
           default -> "";

@@ -25,7 +25,7 @@ public final class Passwords {
     try {
       ByteBuffer encoded = ByteBuffer.wrap(space);
       if (UTF_8.newEncoder().encode(CharBuffer.wrap(password), encoded, true).isError()) {
-        throw new IllegalArgumentException("password must be text, and has half a character");
+        throw new IllegalArgumentException("password contains an unpaired surrogate");
       }
       return Arrays.copyOf(space, encoded.position());
     } finally {

@@ -15,7 +15,11 @@ public final class ListenerCalls {
     try {
       call.run();
     } catch (Throwable e) { // as for the listener of a whole batch
-      log.warn("skipping {} of revision {}, at which a listener failed", element, revision, e);
+      log.warn(
+          "skipping {} of revision {}, because a listener threw an exception for it",
+          element,
+          revision,
+          e);
     }
   }
 }

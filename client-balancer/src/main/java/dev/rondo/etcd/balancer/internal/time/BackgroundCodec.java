@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.internal.time;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -142,9 +143,10 @@ public final class BackgroundCodec<T> implements Codec<T> {
     Throwable stack = new Throwable("the stack of " + thread.getName());
     stack.setStackTrace(thread.getStackTrace());
     log.warn(
-        "the codec for {} has not returned within {}, and all later changes wait for it",
+        "the codec for {} has not returned within {}, and all later changes wait for it; move"
+            + " blocking work out of the codec",
         range,
-        warnAfter,
+        DurationText.of(warnAfter),
         stack);
   }
 }

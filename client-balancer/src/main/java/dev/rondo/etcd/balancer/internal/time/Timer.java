@@ -46,7 +46,7 @@ public final class Timer {
   /** Never throws, because that would end a periodic timer. */
   private static void report(Throwable failure) {
     try {
-      log.warn("a timer failed", failure);
+      log.warn("a timer failed: the client could not start or run a scheduled task", failure);
     } catch (RuntimeException | Error e) {
       // with a full heap, logging fails too
     }
