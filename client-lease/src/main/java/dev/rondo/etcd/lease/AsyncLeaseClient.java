@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.Ttls;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
@@ -142,7 +143,8 @@ public class AsyncLeaseClient {
                 known.code(),
                 WriteOutcome.UNKNOWN,
                 GRANT,
-                "was granted, but its TTL is unknown",
+                "the lease was granted, but its TTL is unknown because the response was lost and"
+                    + " a renewal failed; the lease expires by itself, so grant a new one",
                 known);
           }
           return renewed;
@@ -164,7 +166,13 @@ public class AsyncLeaseClient {
             LeaseId other = LeaseId.of(answer.getID());
             throw MalformedResponse.exception(
                 GRANT,
-                "asked for lease " + id + " and got " + other + " for " + answer.getTTL() + " s");
+                "the client requested lease "
+                    + id
+                    + ", but the server returned lease "
+                    + other
+                    + " with a TTL of "
+                    + answer.getTTL()
+                    + " s; check the server and any proxy in front of it");
           }
           return toGrant(answer.getHeader(), id, answer.getTTL());
         });
@@ -403,7 +411,7 @@ public class AsyncLeaseClient {
   }
 
   private EtcdException unconfirmed(KeptLease lease, Duration timeout) {
-    String detail = "no response within " + timeout;
+    String detail = "no response within " + DurationText.of(timeout);
     EtcdException last = lease.status().reason().orElse(null);
     return calls
         .outage(KEEP, timeout)
@@ -484,7 +492,7 @@ public class AsyncLeaseClient {
 
   private static long checked(LeaseId id) {
     if (id.isNone()) {
-      throw new IllegalArgumentException("id must name a lease, was LeaseId.NONE");
+      throw new IllegalArgumentException("id must not be LeaseId.NONE");
     }
     return id.value();
   }

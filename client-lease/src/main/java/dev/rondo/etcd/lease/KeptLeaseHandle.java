@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,10 +139,11 @@ final class KeptLeaseHandle implements KeptLease {
     Duration most = ttl().dividedBy(3);
     if (before.isNegative() || before.compareTo(most) > 0) {
       throw new IllegalArgumentException(
-          "before must be between PT0S and a third of the time to live, "
-              + most
-              + ", for the lease is renewed until then; was "
-              + before);
+          "'before' must be between 0 s and a third of the TTL ("
+              + DurationText.of(most)
+              + "), but was "
+              + DurationText.of(before)
+              + "; a larger value could trigger the listener while renewals are still on time");
     }
     Subscription subscription = lease.notifier().onNearExpiry(before, listener);
     renewer.tasks().execute(lease::checkTime);
@@ -178,7 +180,12 @@ final class KeptLeaseHandle implements KeptLease {
     synchronized (open) {
       LeaseState state = status().state();
       if (state == LeaseState.CLOSED || state == LeaseState.LOST) {
-        throw new IllegalStateException("lease " + id() + " cannot be shared: it is " + state);
+        throw new IllegalStateException(
+            "lease "
+                + id()
+                + " cannot be shared: it is "
+                + state
+                + "; get a new lease with keep(ttl)");
       }
       open.add(other.lease);
     }
@@ -239,6 +246,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public String toString() {
-    return "KeptLease[id=%s, ttl=%s, state=%s]".formatted(id(), ttl(), status().state());
+    return "KeptLease[id=%s, ttl=%s, state=%s]"
+        .formatted(id(), DurationText.of(ttl()), status().state());
   }
 }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
@@ -124,7 +125,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   void bind(Bytes value, OperationFuture<Void> caller) {
     Bytes before = phase instanceof Wanted wanted ? wanted.confirmedValue() : null;
     Binding binding = new Binding(value, new Bind(caller, before));
-    moveTo(binding).endWait(cancelled("another value was bound to the key"));
+    moveTo(binding).endWait(cancelled("superseded by a later bind of the same key"));
     backoff.reset();
     setState(BoundKey.State.PENDING, null);
     request(Request.PUT);
@@ -134,7 +135,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   void unbind(@Nullable OperationFuture<Void> caller) {
     BindingPhase left = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
     owner.unbound(status.key()); // first, because the caller may list the keys at once
-    left.endWait(cancelled("the key was unbound"));
+    left.endWait(cancelled("the key was unbound before its put was confirmed"));
     if (isLeaseKept()) {
       request(Request.DELETE);
     } else {
@@ -169,9 +170,13 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   private void timedOut(Binding binding) {
-    String reason = isLeaseKept() ? "" : ": the lease is lost";
+    String reason =
+        isLeaseKept() ? "" : ", because the lease is lost and has not been granted again yet";
     Throwable cause = status.failure().orElse(null);
-    String detail = "not put within " + calls.settings().timeout() + reason;
+    String detail =
+        "the key could not be written within "
+            + DurationText.of(calls.settings().timeout())
+            + reason;
     bindFailed(
         binding.bind(), calls.timedOut(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, detail, cause));
   }

@@ -59,7 +59,7 @@ final class KeyBindings implements KeyBinding.Owner {
 
   CompletableFuture<Void> bind(Bytes key, Bytes value, ObservedCall call, Executor completion) {
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("a key must have at least one byte, was empty");
+      throw new IllegalArgumentException("key must not be empty");
     }
     OperationFuture<Void> caller =
         new OperationFuture<>(

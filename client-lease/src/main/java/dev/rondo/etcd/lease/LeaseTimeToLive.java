@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.internal.KeyText;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.List;
 
@@ -28,6 +29,11 @@ public record LeaseTimeToLive(
   @Override
   public String toString() {
     return "LeaseTimeToLive[header=%s, id=%s, remaining=%s, granted=%s, keys=%s]"
-        .formatted(header, id, remaining, granted, keys.stream().map(KeyText::of).toList());
+        .formatted(
+            header,
+            id,
+            DurationText.of(remaining),
+            DurationText.of(granted),
+            keys.stream().map(KeyText::of).toList());
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
@@ -131,7 +132,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     if (phase instanceof Over) {
       return;
     }
-    log.debug("lease {} could not be granted again yet", id(), refusal);
+    log.debug("lease {} could not be granted again yet; retrying", id(), refusal);
     EtcdException failure = refusal instanceof EtcdException known ? known : phase.failure();
     phase = new Lost(phase.lease(), failure);
     calls.scheduler().afterOrAtClose(backoff.next(), () -> tasks.execute(this::backoffEnded));
@@ -335,6 +336,6 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
   @Override
   public String toString() {
     return "SelfHealingLease[id=%s, ttl=%s, state=%s, restorations=%s]"
-        .formatted(id(), ttl(), status().state(), restorations);
+        .formatted(id(), DurationText.of(ttl()), status().state(), restorations);
   }
 }

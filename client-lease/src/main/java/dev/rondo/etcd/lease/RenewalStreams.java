@@ -155,7 +155,11 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       // It was sent before the lease moved between the shared and the separate streams.
       lease.renew();
     } else if (silent.hasSkipped(lease.id()) && renewer.separate(lease.id())) {
-      log.debug("{} has not renewed lease {}, but later ones", silent.where(), lease.id());
+      log.debug(
+          "{} has answered later renewals, but not the renewal of lease {}; moving that lease to a"
+              + " separate stream",
+          silent.where(),
+          lease.id());
       lease.renew();
     } else if (silent.hasAnsweredSince(lease.waitingSince())) {
       lease.awaitResponse(); // it will come to this one
@@ -189,7 +193,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       reopener.avoidNone();
       window = (int) Math.min(2L * window, Integer.MAX_VALUE);
     } else if (trial.succeedsWith(from)) {
-      log.debug("renewals move to the leader {}", from.where());
+      log.debug("moving lease renewals to the leader {}", from.where());
       vacate().forEach(old -> old.cancel("renewals move to the leader"));
       reopener.avoidNone();
       use(from);
@@ -214,7 +218,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
             Code.MALFORMED_RESPONSE,
             from.where(),
             "the server sent an unexpected response for lease " + id);
-    log.warn("renewing leases over another stream: {}", failure.getMessage());
+    log.warn(
+        "switching lease renewals to a new stream after an invalid response; if this recurs, check"
+            + " the server and any proxy in front of it: {}",
+        failure.getMessage());
     leave(from, failure);
     openLater();
     from.cancel("malformed answer");

@@ -231,7 +231,8 @@ final class RenewedLease implements LeaseRegistry.Keeper {
         RenewalStreams.failure(
             Code.UNAVAILABLE,
             endpoint,
-            "the member confirms renewals, but not that it has a quorum"));
+            "the member confirmed the renewal, but may be a deposed leader because it has not shown"
+                + " that it has a quorum; retrying"));
     renewal.renewLater();
   }
 
@@ -263,7 +264,8 @@ final class RenewedLease implements LeaseRegistry.Keeper {
 
   private void reportUnhandled(LeaseLoss.Reason reason) {
     String warning =
-        "lease %s %s, and its keys are deleted; handle that in onLoss, or use selfHealing, which puts them again"
+        ("lease %s %s, so etcd has deleted its keys; add an onLoss listener, or use selfHealing"
+                + " to restore the lease and its bound keys automatically")
             .formatted(id, reason == LeaseLoss.Reason.EXPIRED ? "has expired" : "was revoked");
     renewer.calls().reportUnhandledEnd("lease", Code.LEASE_NOT_FOUND, warning);
   }
@@ -273,7 +275,11 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     EtcdException last = renewalState.reason();
     boolean isNews = last == null || last.code() != reason.code();
     if (isNews && isConfirmed() && reason.code() == Code.PERMISSION_DENIED) {
-      log.warn("lease {} will expire: {}", id, reason.getMessage());
+      log.warn(
+          "lease {} will expire because etcd rejects its renewals; give the etcd user write"
+              + " permission for every key of the lease: {}",
+          id,
+          reason.getMessage());
     }
     renewalState = renewalState.because(reason);
   }

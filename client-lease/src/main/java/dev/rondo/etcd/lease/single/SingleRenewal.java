@@ -3,6 +3,7 @@ package dev.rondo.etcd.lease.single;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
@@ -141,8 +142,9 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
         (none, failure) -> {
           if (deadline.nanosLeft() <= 0) {
             String detail =
-                "only members of an earlier term responded within "
-                    + calls.settings().callersTimeout();
+                "no up-to-date member responded within "
+                    + DurationText.of(calls.settings().callersTimeout())
+                    + " (members in an outdated Raft term reported the lease as not found)";
             throw calls.timedOut(OPERATION, WriteOutcome.NOT_APPLIED, detail, null);
           }
           return renew(deadline.calls());

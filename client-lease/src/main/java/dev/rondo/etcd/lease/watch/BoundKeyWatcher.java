@@ -179,7 +179,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   }
 
   private void replace(BoundKeyStream failed, @Nullable EtcdException reason) {
-    log.debug("the stream that watches the bound keys has failed", reason);
+    log.debug("the stream that watches the bound keys has failed; reopening it", reason);
     failed.member().ifPresent(reopener::avoid);
     reopenLater();
   }
@@ -228,8 +228,9 @@ public final class BoundKeyWatcher implements AutoCloseable {
         && !watched.isDenialLogged) {
       watched.isDenialLogged = true;
       log.warn(
-          "the user may not read a key that is bound to a lease, so it cannot be put again;"
-              + " it needs the permission readwrite");
+          "the etcd user may not read a key that is bound to a lease, so the client cannot notice"
+              + " if the key is deleted and restore it; grant the user readwrite permission for the"
+              + " key");
     }
     readLater(key, watched);
   }
