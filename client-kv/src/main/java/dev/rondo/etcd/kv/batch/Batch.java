@@ -159,7 +159,7 @@ final class Batch {
       limits.notRead(known.code());
     }
     if (failure instanceof CancellationException) {
-      String detail = "another call of its batch was cancelled";
+      String detail = "another call in the same batch was cancelled";
       EtcdException withdrawn = abandonment(Code.CANCELLED, detail, failure);
       if (isUnapplied(withdrawn)) {
         sendApart();
@@ -178,7 +178,8 @@ final class Batch {
       limits.read(response);
     }
     if (response.getResponsesCount() < calls.size()) {
-      failAll(MalformedResponse.exception("txn", "the response to an operation is missing"));
+      failAll(
+          MalformedResponse.exception("txn", "etcd's response lacks the result of a batched call"));
       return;
     }
     int index = 0;
@@ -210,7 +211,10 @@ final class Batch {
       return unknown;
     }
     Code code = youngest().nanosLeft() <= 0 ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
-    return mayBeApplied(code, "no response said what became of its batch", unknown);
+    return mayBeApplied(
+        code,
+        "the client could not determine whether etcd applied the batch with this write",
+        unknown);
   }
 
   private static EtcdException mayBeApplied(Code code, String detail, Throwable cause) {

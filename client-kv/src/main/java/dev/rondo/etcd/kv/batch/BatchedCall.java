@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
@@ -74,7 +75,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
     }
     String detail =
         "the timeout of "
-            + calls().settings().callersTimeout()
+            + DurationText.of(calls().settings().callersTimeout())
             + " expired while the call waited for a batch";
     fail(
         EtcdException.of(
@@ -145,7 +146,11 @@ final class BatchedCall<T> extends OperationFuture<T> {
   EtcdException own(EtcdException shared) {
     if (shared instanceof ResultLostException lost) {
       return new ResultLostException(
-          operation(), lost.revision(), true, "that of its batch could not be made again", lost);
+          operation(),
+          lost.revision(),
+          true,
+          "the response to its batch could not be reconstructed",
+          lost);
     }
     var call = EtcdException.Call.of(operation(), shared);
     EtcdException own =

@@ -61,7 +61,9 @@ final class BulkProgress {
   void unreadable(Exception thrown) {
     stop(
         notApplied(
-            Code.INVALID_ARGUMENT, "their iterator threw " + thrown.getClass().getName(), thrown));
+            Code.INVALID_ARGUMENT,
+            "iterating over the input threw " + thrown.getClass().getName(),
+            thrown));
   }
 
   void cancelled() {

@@ -47,7 +47,7 @@ public final class BulkException extends EtcdException {
             + notDone.size()
             + ", unknown: "
             + unknown.size()
-            + (hasUnreadKeys ? ", and the rest not read; " : "; ")
+            + (hasUnreadKeys ? ", and the rest of the input was not read; " : "; ")
             + cause.reason(),
         cause);
     this.done = done;

@@ -23,7 +23,7 @@ public record CacheBatch(Revision revision, List<CacheChange> changes, boolean i
   public CacheBatch {
     changes = List.copyOf(changes);
     if (changes.isEmpty()) {
-      throw new IllegalArgumentException("a batch must have at least one change, had none");
+      throw new IllegalArgumentException("changes must not be empty");
     }
   }
 

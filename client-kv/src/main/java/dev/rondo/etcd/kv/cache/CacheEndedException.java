@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.Internal;
+import dev.rondo.etcd.api.internal.units.SizeText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +38,20 @@ public final class CacheEndedException extends EtcdException {
   public static CacheEndedException of(CacheEnd end, CacheOptions options) {
     if (end instanceof CacheEnd.Exceeded exceeded) {
       String detail =
-          "it may hold %d keys of %d bytes, and the range has at least %d keys of %d bytes"
-              .formatted(options.maxKeys(), options.maxBytes(), exceeded.keys(), exceeded.bytes());
+          ("the range has at least %d keys and %s, but the cache is limited to %d keys and %s;"
+                  + " raise maxKeys or maxBytes, or cache a smaller range")
+              .formatted(
+                  exceeded.keys(),
+                  SizeText.of(exceeded.bytes()),
+                  options.maxKeys(),
+                  SizeText.of(options.maxBytes()));
       return new CacheEndedException(end, Code.RESOURCE_EXHAUSTED, null, detail, null);
     }
     if (end instanceof CacheEnd.Refused refused) {
       EtcdException failure = refused.failure();
       String where = failure.endpoint().orElse(null);
-      return new CacheEndedException(
-          end, failure.code(), where, "it was refused: " + failure.reason(), failure);
+      String detail = "the request to read or watch the range was rejected: " + failure.reason();
+      return new CacheEndedException(end, failure.code(), where, detail, failure);
     }
     return new CacheEndedException(end, Code.CLOSED, null, "the client was closed", null);
   }

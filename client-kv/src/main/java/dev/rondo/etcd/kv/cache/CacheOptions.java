@@ -34,7 +34,7 @@ public final class CacheOptions {
    */
   public CacheOptions maxKeys(int keys) {
     if (keys < 1) {
-      throw new IllegalArgumentException("maxKeys must be at least 1, was " + keys);
+      throw new IllegalArgumentException("maxKeys must be at least 1, but was " + keys);
     }
     this.maxKeys = keys;
     return this;
@@ -48,7 +48,7 @@ public final class CacheOptions {
    */
   public CacheOptions maxBytes(long bytes) {
     if (bytes < 1) {
-      throw new IllegalArgumentException("maxBytes must be at least 1, was " + bytes);
+      throw new IllegalArgumentException("maxBytes must be at least 1, but was " + bytes);
     }
     this.maxBytes = bytes;
     return this;

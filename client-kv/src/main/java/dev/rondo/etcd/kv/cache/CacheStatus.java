@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 
 /**
@@ -33,6 +34,6 @@ public record CacheStatus(
   @Override
   public String toString() {
     return "CacheStatus[state=%s, revision=%s, keys=%s, bytes=%s, staleness=%s]"
-        .formatted(state, revision, keys, bytes, staleness);
+        .formatted(state, revision, keys, bytes, DurationText.rounded(staleness));
   }
 }

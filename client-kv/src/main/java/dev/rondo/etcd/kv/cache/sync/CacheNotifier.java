@@ -50,7 +50,7 @@ final class CacheNotifier implements CacheSubscription {
   CacheNotifier(CacheContents contents, CacheListener listener, Executor executor) {
     this.contents = contents;
     this.listener = listener;
-    this.callbacks = new SerialExecutor(executor, "the listener of a cache");
+    this.callbacks = new SerialExecutor(executor, "a cache listener");
   }
 
   /** Queues the first snapshot, to be delivered after {@link #wake}. Called once. */
@@ -120,8 +120,8 @@ final class CacheNotifier implements CacheSubscription {
   private static String describe(CacheBatch batch) {
     Revision first =
         batch.changes().stream().map(CacheChange::revision).min(Revision::compareTo).orElseThrow();
-    return (" at a batch with the revisions %s to %s, and may have skipped some of its %d changes;"
-            + " forEachChange goes on after a failure")
+    return (" on the batch for revisions %s to %s, and may have skipped some of its %d changes;"
+            + " use forEachChange to continue with the next change after an exception")
         .formatted(first, batch.revision(), batch.changes().size());
   }
 
@@ -179,7 +179,7 @@ final class CacheNotifier implements CacheSubscription {
     try {
       callback.run();
     } catch (Throwable e) {
-      log.warn("the listener of a cache failed{}", where.get(), e);
+      log.warn("a cache listener threw an exception{}", where.get(), e);
       notifyError(e);
     }
   }
@@ -188,7 +188,7 @@ final class CacheNotifier implements CacheSubscription {
     try {
       listener.onError(thrown);
     } catch (Throwable e) {
-      log.warn("the listener of a cache also failed in onError", e);
+      log.warn("a cache listener threw another exception in onError", e);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.cache.sync;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
@@ -209,8 +210,8 @@ final class CacheWaiters {
 
   private void timedOut(Waiter waiter, Duration timeout) {
     String detail =
-        "revision %s was not reached within %s; the cache is at %s"
-            .formatted(waiter.revision, timeout, contents.revision());
+        "revision %s was not reached within %s; the cache is at revision %s"
+            .formatted(waiter.revision, DurationText.of(timeout), contents.revision());
     Throwable last = lastFailure != null ? lastFailure : watch.loadFailure().orElse(null);
     EtcdException failure =
         calls.timedOut("cache", WriteOutcome.NOT_APPLIED, contents.explain(detail), last);

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
@@ -125,7 +126,9 @@ public final class WatchedKeyCache implements KeyCache {
     boolean isOutage = code == Code.UNAVAILABLE && !(known instanceof MisconfigurationException);
     if (code == Code.DEADLINE_EXCEEDED || isOutage) {
       Throwable cause = isOutage ? failure : failure.getCause();
-      String late = "the cache was not loaded and watched within " + calls.settings().timeout();
+      String late =
+          "the cache was not loaded and watched within "
+              + DurationText.of(calls.settings().timeout());
       return calls.timedOut("cache", WriteOutcome.NOT_APPLIED, contents.explain(late), cause);
     }
     return known instanceof WatchEndedException
@@ -187,10 +190,11 @@ public final class WatchedKeyCache implements KeyCache {
     }
     if (contents.isOver()) {
       return EtcdException.of(
-          Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "it was closed", null);
+          Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "the cache has been closed", null);
     }
     EtcdException last = lastFailure().orElse(null);
-    String detail = calls.withReason("it is not loaded yet", last);
+    String detail =
+        calls.withReason("the cache is not loaded yet (to wait for it, call awaitRevision)", last);
     return EtcdException.of(Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, "cache", detail, last);
   }
 
@@ -362,7 +366,7 @@ public final class WatchedKeyCache implements KeyCache {
       // The connection logs outages itself.
       if (!failure.code().isTransient() && failure.code() != Code.CLOSED) {
         log.warn(
-            "the cache of %s was refused, and keeps trying: %s"
+            "the cache of %s cannot read or watch its range, and keeps trying: %s"
                 .formatted(namespace.addPrefix(range), failure.getMessage()),
             failure.code() == Code.CANCELLED ? failure.getCause() : null); // from an interceptor
       }
@@ -404,13 +408,13 @@ public final class WatchedKeyCache implements KeyCache {
         return;
       }
       CacheEndedException ended = CacheEndedException.of(reason, options);
-      String cure =
+      String advice =
           reason instanceof CacheEnd.Exceeded
-              ? "raise maxKeys or maxBytes, or cache a smaller range"
-              : "a cache with keepTrying() would try again";
+              ? "" // the reason already includes advice
+              : "; to retry automatically, open the cache with keepTrying()";
       String warning =
-          "the cache of %s has ended, and can no longer be read: %s; %s"
-              .formatted(namespace.addPrefix(range), ended.reason(), cure);
+          "the cache of %s has ended, and can no longer be read: %s%s"
+              .formatted(namespace.addPrefix(range), ended.reason(), advice);
       calls.reportUnhandledEnd("cache", ended.code(), warning);
     }
   }

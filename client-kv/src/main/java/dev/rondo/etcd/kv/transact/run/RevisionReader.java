@@ -126,7 +126,8 @@ final class RevisionReader {
     List<ResponseOp> results = call(GET_MANY, gets.build()).getResponsesList();
     if (results.stream().filter(ResponseOp::hasResponseRange).count() != keys.size()) {
       throw MalformedResponse.exception(
-          TransactSteps.OPERATION, "the response to a get is missing");
+          TransactSteps.OPERATION,
+          "etcd's response does not have one result for each prefetched key");
     }
     results.forEach(result -> keep(result.getResponseRange()));
     keys.forEach(loadedRanges::add);

@@ -243,8 +243,9 @@ public final class TransactCall<T extends @Nullable Object> {
   private void requireWithinLimit(TxnRequest request) {
     if (Math.max(request.getCompareCount(), request.getSuccessCount()) > scope.commitLimit()) {
       String detail =
-          "the commit needs %s comparisons and %s writes, and maxTxnOps leaves room for %s of each."
-              + " Read or write fewer keys, or raise it together with etcd's --max-txn-ops";
+          "the commit needs %s comparisons and %s writes, but maxTxnOps leaves room for only %s of"
+              + " each. Read or write fewer keys, or raise both maxTxnOps and etcd's"
+              + " --max-txn-ops";
       throw TransactSteps.notApplied(
           Code.TOO_MANY_OPS,
           detail.formatted(

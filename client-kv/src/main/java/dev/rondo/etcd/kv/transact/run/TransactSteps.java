@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.transact.run;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
@@ -143,11 +144,13 @@ final class TransactSteps {
 
   EtcdException timedOut() {
     String detail =
-        "not committed within %s, after %s conflicts"
-            .formatted(calls.settings().timeout(), conflicts);
+        "the transaction was not committed within %s, after %s conflicts"
+            .formatted(DurationText.of(calls.settings().timeout()), conflicts);
     if (isQueued) {
       detail +=
-          ": it waited for a thread, of which " + RunQueue.MAX_RUNS + " at most run transactions";
+          ": it waited for a thread (each executor runs at most "
+              + RunQueue.MAX_RUNS
+              + " asynchronous transactions at a time)";
     }
     return calls.timedOut(OPERATION, WriteOutcome.NOT_APPLIED, detail, null);
   }

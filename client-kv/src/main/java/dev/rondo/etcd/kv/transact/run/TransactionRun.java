@@ -113,7 +113,7 @@ final class TransactionRun implements Transaction {
   public List<KeyValue> get(KeyRange range, int limit) {
     requireNonNull(range, "range");
     if (limit < 1) {
-      throw new IllegalArgumentException("limit must be at least 1, was " + limit);
+      throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
     requireUsable();
     List<KeyValue> found = new ArrayList<>();
@@ -178,7 +178,8 @@ final class TransactionRun implements Transaction {
     requireNonNull(cache, "cache");
     requireUsable();
     if (!(cache instanceof WatchedKeyCache own && own.isOf(scope.calls(), scope.namespace()))) {
-      throw new IllegalArgumentException("the cache must be of the same connection and namespace");
+      throw new IllegalArgumentException(
+          "the cache must belong to the same connection and namespace as the transaction");
     }
     if (mayUseCache) {
       own.currentSnapshot().ifPresent(snapshot -> store.useCache(cache.range(), snapshot));
@@ -192,7 +193,8 @@ final class TransactionRun implements Transaction {
     requireNonNull(lease, "lease");
     requireUsable();
     if (scope.withoutSlots(KeyRange.key(key)).isEmpty()) {
-      throw new IllegalArgumentException("a key must not begin with the slotPrefix");
+      throw new IllegalArgumentException(
+          "a key must not begin with the slotPrefix, which is reserved for exactly-once writes");
     }
     writes.put(key, value, lease);
   }
@@ -207,7 +209,8 @@ final class TransactionRun implements Transaction {
   private void requireUsable() {
     if (!Thread.currentThread().equals(owner)) {
       throw new IllegalStateException(
-          "a transaction may be used only while its code runs, and on that thread");
+          "a Transaction may be used only inside the function passed to transact, and only on the"
+              + " thread that runs that function");
     }
     if (failedRead != null) {
       throw failedRead;

@@ -78,7 +78,10 @@ public final class DecodedContents<T> implements CacheMirror {
     try {
       return new DecodedValue<>(kv, decoder.entry(kv), null);
     } catch (DecodingException e) {
-      log.warn("a typed cache keeps the last good value, if any: {}", e.reason());
+      log.warn(
+          "a typed cache ignores an undecodable value, and keeps the key's last good value if there"
+              + " is one: {}",
+          e.reason());
       // A difference leaves out that a key was deleted and created again.
       return before != null && before.stored().createRevision().equals(kv.createRevision())
           ? new DecodedValue<>(kv, before.good(), e)

@@ -35,7 +35,7 @@ public record TypedKeys<T>(
   /** Checks the arguments of a new view. */
   public static <T> TypedKeys<T> of(String prefix, Codec<T> codec, Runnable onUndecodable) {
     if (Objects.requireNonNull(prefix, "prefix").isEmpty()) {
-      throw new IllegalArgumentException("prefix must have at least one character, was empty");
+      throw new IllegalArgumentException("prefix must not be empty");
     }
     return new TypedKeys<>(
         Bytes.utf8(prefix), Objects.requireNonNull(codec, "codec"), onUndecodable, null);
@@ -49,10 +49,11 @@ public record TypedKeys<T>(
   /** Returns the client's key for one of the view. */
   public Bytes key(String key) {
     if (Objects.requireNonNull(key, "key").isEmpty()) {
-      throw new IllegalArgumentException("key must have at least one character, was empty");
+      throw new IllegalArgumentException("key must not be empty");
     }
     if (hasLoneSurrogate(key)) {
-      throw new IllegalArgumentException("key must be Unicode text, had half of a surrogate pair");
+      throw new IllegalArgumentException(
+          "key contains an unpaired surrogate, so it cannot be encoded in UTF-8");
     }
     return prefix.append(Bytes.utf8(key));
   }

@@ -47,7 +47,7 @@ public final class TypedWatchListener<T> implements WatchListener {
   }
 
   private void skip(DecodingException failure) {
-    log.warn("a typed watch skips a change: {}", failure.reason());
+    log.warn("a typed watch skips a change that it cannot decode: {}", failure.reason());
     delivery.undecodable(failure);
   }
 
