@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.endpoint;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,12 @@ public interface ConnectionEvent {
    * @param by how much longer than the quickest member it takes; {@link EndpointStatus#slowBy} has
    *     later measurements
    */
-  record Slow(Endpoint endpoint, Duration by) implements ConnectionEvent {}
+  record Slow(Endpoint endpoint, Duration by) implements ConnectionEvent {
+    @Override
+    public String toString() {
+      return "Slow[endpoint=" + endpoint + ", by=" + DurationText.rounded(by) + "]";
+    }
+  }
 
   /** A member that was {@link Slow} gets its share of the reads again. */
   record NoLongerSlow(Endpoint endpoint) implements ConnectionEvent {}
@@ -124,7 +130,12 @@ public interface ConnectionEvent {
    *
    * @param atLeast how late a timer of the client was
    */
-  record ProcessPaused(Duration atLeast) implements ConnectionEvent {}
+  record ProcessPaused(Duration atLeast) implements ConnectionEvent {
+    @Override
+    public String toString() {
+      return "ProcessPaused[atLeast=" + DurationText.rounded(atLeast) + "]";
+    }
+  }
 
   /**
    * The gRPC channel failed, for example because memory ran out, and was replaced. All endpoints

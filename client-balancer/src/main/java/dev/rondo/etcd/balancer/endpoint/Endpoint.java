@@ -99,7 +99,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
     int colon = url.indexOf(':');
     boolean isSocketFile = SOCKET_FILE.matcher(url).lookingAt();
     if (!isSocketFile && url.contains("@")) {
-      throw refused("a URL without user info (credentials have a setting of their own)", url);
+      throw refused("a URL without user info (set the user name and password on the builder)", url);
     }
     boolean hasScheme = isSocketFile || url.contains("://");
     Scheme scheme = Scheme.of(hasScheme && colon > 0 ? url.substring(0, colon) : "", url);

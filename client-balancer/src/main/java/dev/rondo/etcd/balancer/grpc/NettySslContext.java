@@ -31,14 +31,15 @@ public final class NettySslContext {
   public static NettySslContext of(SslContext context) {
     if (!Objects.requireNonNull(context, "context").isClient()) {
       throw new IllegalArgumentException(
-          "the SslContext must be for clients, was for servers: use GrpcSslContexts.forClient()");
+          "the SslContext is a server context, but a client context is required; build it with"
+              + " GrpcSslContexts.forClient()");
     }
     List<String> protocols = context.applicationProtocolNegotiator().protocols();
     if (!protocols.contains(ApplicationProtocolNames.HTTP_2)) {
       throw new IllegalArgumentException(
-          "the SslContext must offer h2 with ALPN, offers "
+          "the SslContext must offer HTTP/2 (h2) with ALPN, but offers "
               + protocols
-              + ": use GrpcSslContexts.forClient()");
+              + "; build it with GrpcSslContexts.forClient()");
     }
     return new NettySslContext(context);
   }

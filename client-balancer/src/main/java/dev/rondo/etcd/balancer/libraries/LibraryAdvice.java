@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  */
 public final class LibraryAdvice {
   private static final String REMEDY =
-      "Import dev.rondo:rondo-libraries-bom before other BOMs, and remove the versions that the"
-          + " build gives these libraries; see Libraries in Rondo's troubleshooting guide";
+      "Import dev.rondo:rondo-libraries-bom before other BOMs, and remove any explicit versions of"
+          + " these libraries from your build; see Libraries in Rondo's troubleshooting guide";
 
   private LibraryAdvice() {}
 

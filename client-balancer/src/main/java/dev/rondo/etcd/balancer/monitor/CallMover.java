@@ -32,7 +32,7 @@ import io.grpc.Status;
  */
 final class CallMover {
   private static final Status ANSWERED =
-      Status.CANCELLED.withDescription("a copy of the read was answered");
+      Status.CANCELLED.withDescription("another request for the same hedged read was answered");
   private static final Status SILENT =
       because("the member has not responded to a probe yet, but another endpoint has");
   private static final Status CANNOT_READ =
@@ -40,13 +40,17 @@ final class CallMover {
   private static final Status NO_QUORUM =
       because("the member has no quorum, but other members have");
   private static final Status MISDIRECTED =
-      because("the load balancer may have chosen a faulty member, while others respond");
+      because(
+          "the load balancer may have sent the request to a faulty member, since other members"
+              + " respond");
   private static final Status LOST =
       because(
-          "the member serves later requests, so this one was probably lost on its way to the leader");
+          "the request was probably lost on its way to the leader, because the member has answered"
+              + " later requests");
   private static final Status VOID_TOKEN =
       because(
-          "etcd does not answer requests with this token, which seems to be from before a restore");
+          "etcd does not answer requests with this authentication token, which was probably issued"
+              + " before etcd was restored from a backup");
 
   private final Scheduler scheduler;
   private final MonitoredBalancer balancer;

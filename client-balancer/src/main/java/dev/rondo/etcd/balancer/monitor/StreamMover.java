@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamMover {
   private static final Status MISDIRECTED =
       Status.UNAVAILABLE.withDescription(
-          "the load balancer has chosen a member that is behind, while others respond");
+          "the load balancer has sent the stream to a lagging member, while other members respond");
 
   private static final Status CORRUPT =
       Status.UNAVAILABLE.withDescription(

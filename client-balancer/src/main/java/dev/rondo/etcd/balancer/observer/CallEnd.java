@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.observer;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -37,6 +38,6 @@ public record CallEnd(Duration duration, Optional<Throwable> failure) {
   public String toString() {
     String outcome =
         code().map(Code::name).or(() -> failure.map(e -> e.getClass().getName())).orElse("OK");
-    return "CallEnd[" + outcome + " after " + duration + "]";
+    return "CallEnd[" + outcome + " after " + DurationText.rounded(duration) + "]";
   }
 }

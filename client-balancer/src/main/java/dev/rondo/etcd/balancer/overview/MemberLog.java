@@ -77,7 +77,7 @@ final class MemberLog {
     boolean isSummary = unloggedFaults > (now.isSound() ? 0 : 1);
     String summary =
         isSummary
-            ? ". Faults since its last line, %d s ago: %d"
+            ? ". Faults since it was last logged %d s ago: %d"
                 .formatted(scheduler.since(loggedAt).toSeconds(), unloggedFaults)
             : "";
     if (!now.isSound()) {
@@ -119,7 +119,7 @@ final class MemberLog {
   void removed() {
     if (loggedFault != null) {
       log.info(
-          "{} is no longer looked for: it was removed, or the endpoints lead to other members",
+          "{} is no longer monitored: it was removed, or the endpoints lead to other members",
           who(loggedFault));
     }
   }
@@ -135,7 +135,7 @@ final class MemberLog {
     String calls =
         others == Others.SOME_SOUND
             ? "Calls go to other members"
-            : "No other member is sound, so calls may time out";
+            : "No other member is healthy, so calls may time out";
     return sample.verdict() == MemberVerdict.NOT_CONNECTED
         ? calls + ", and the client keeps trying to connect"
         : calls;

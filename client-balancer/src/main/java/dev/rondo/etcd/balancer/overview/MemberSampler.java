@@ -92,10 +92,10 @@ final class MemberSampler {
                     member.log().hasOpenWarning() || pool.lossOf(member.latest().id()).isPresent())
             .map(member -> member.latest().id());
     String tries =
-        "it is not found behind "
+        "the client cannot reach it through "
             + pool.endpoint()
             + failure
-                .map(why -> ", where a connection failed: " + FailureReason.of(why.status()))
+                .map(why -> ", and a connection attempt failed: " + FailureReason.of(why.status()))
                 .orElse("");
     for (long id : Stream.concat(lost, search.overdueVoters(pool).stream()).toList()) {
       Set<Long> listed =

@@ -81,7 +81,8 @@ public final class ProbeCredentials {
     if (refusal != null && !isRefusalLogged) {
       ConnectionLog.get()
           .warn(
-              "heartbeats need a login, so watches cannot show that they are current: {}",
+              "cannot authenticate for watch heartbeats, so the client cannot confirm that watches"
+                  + " are up to date: {}",
               refusal.getMessage());
     }
     isRefusalLogged = refusal != null || (failure != null && isRefusalLogged);
@@ -111,7 +112,9 @@ public final class ProbeCredentials {
       token.setVoid(true);
       ConnectionLog.get()
           .warn(
-              "etcd does not answer requests with the token, as after a restore from a backup; a new one is needed");
+              "etcd does not answer requests with the current authentication token, probably because"
+                  + " it was restored from a backup. The client needs a new token; if you have set"
+                  + " a fixed one with token(...), replace it");
     }
   }
 
