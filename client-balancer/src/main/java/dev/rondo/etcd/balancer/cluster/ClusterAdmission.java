@@ -183,8 +183,8 @@ public final class ClusterAdmission {
     if (!cluster.isChosen()) {
       return mismatch(
           report,
-          "and no cluster has more members among the endpoints than the others;"
-              + " remove the endpoints of the wrong one");
+          "but the endpoints lead to several clusters, and no cluster has more members among them"
+              + " than the others; remove the endpoints of the wrong cluster");
     }
     if (report.clusterId() != cluster.id()) {
       return notOfTheOthers(report);
@@ -203,7 +203,8 @@ public final class ClusterAdmission {
       return null;
     }
     if (!isAlone) {
-      return mismatch(report, "which is not the cluster of the members that are connected");
+      return mismatch(
+          report, "but the members that the client is connected to belong to a different cluster");
     }
     List<? extends Connector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
@@ -218,7 +219,7 @@ public final class ClusterAdmission {
     if (objection.isPresent()) {
       String past =
           cluster.witnesses().containsKey(endpoint)
-              ? "and no longer one of "
+              ? "but this endpoint used to lead to cluster "
               : "but this client uses cluster ";
       return mismatch(report, past + Long.toHexString(cluster.id()) + "; " + objection.get());
     }
@@ -286,7 +287,9 @@ public final class ClusterAdmission {
     List<Endpoint> untried = undecided.stream().filter(finalCheck.untried()::contains).toList();
     return untried.isEmpty()
         ? Optional.empty()
-        : Optional.of("the client first checks whether the old cluster answers at " + untried);
+        : Optional.of(
+            "before it switches, the client checks whether the old cluster still answers at "
+                + untried);
   }
 
   /**
@@ -298,7 +301,7 @@ public final class ClusterAdmission {
   }
 
   private static Status notOfTheOthers(MemberReport report) {
-    return mismatch(report, "which is not the cluster of the other endpoints");
+    return mismatch(report, "but the other endpoints lead to a different cluster");
   }
 
   private static Status mismatch(MemberReport report, String why) {

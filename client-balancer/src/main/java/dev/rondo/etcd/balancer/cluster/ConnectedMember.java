@@ -50,7 +50,8 @@ public final class ConnectedMember
   private static final int MAX_PROXY_ERRORS = 4;
 
   private static final Status REPLACED =
-      Status.UNAVAILABLE.withDescription("the member was replaced by another");
+      Status.UNAVAILABLE.withDescription(
+          "the member behind this connection was replaced by another member");
 
   private final MonitoredConnection monitored;
   private final EndpointConnection connection;

@@ -35,8 +35,8 @@ record NewClusterRules(
     // An application that has removed all witnesses from its own list has chosen the others.
     if (decidingWitnesses.isEmpty() && origins.isFromDns() && !allowsNewCluster) {
       return Optional.of(
-          "none of the SRV targets has led to the old cluster;"
-              + " allowNewCluster lets DNS choose another cluster");
+          "the client does not switch, because none of the SRV targets has led to the old cluster;"
+              + " set allowNewCluster(true) to let DNS choose another cluster");
     }
     return shortfall(deciding)
         .or(() -> witnessShortfall(decidingWitnesses))
@@ -59,7 +59,7 @@ record NewClusterRules(
     return isEnough
         ? Optional.empty()
         : Optional.of(
-            "it is accepted once %s endpoints report it; still missing: %s"
+            "the client switches once %s endpoints report the new cluster ID; still missing: %s"
                 .formatted(allowsNewCluster ? "most" : "all", missing));
   }
 
@@ -68,8 +68,8 @@ record NewClusterRules(
     return margin(voters) >= 0
         ? Optional.empty()
         : Optional.of(
-            "it is accepted once half of the endpoints that have led to the old cluster report it;"
-                + " still missing: "
+            "the client switches once at least half of the endpoints that have led to the old"
+                + " cluster report the new cluster ID; still missing: "
                 + missing(voters));
   }
 
@@ -105,8 +105,9 @@ record NewClusterRules(
             ? " (advertised URLs that may belong to a foreign cluster do not count)"
             : "";
     return Optional.of(
-        "only one member reports it%s, and only allowNewCluster lets a single endpoint change its cluster"
-            .formatted(ignored));
+        "the client does not switch, because only one member reports the new cluster ID"
+            + ignored
+            + "; set allowNewCluster(true) if one member should be enough");
   }
 
   /** Counts a member with several URLs once. An endpoint whose member is unknown counts as one. */

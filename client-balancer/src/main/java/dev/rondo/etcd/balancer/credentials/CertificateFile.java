@@ -16,8 +16,8 @@ public final class CertificateFile {
       Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", "CMS");
 
   private static final String NAMELESS_CA =
-      "has one from a CA without a name, which Java refuses. Give the CA a subject, such as"
-          + " CN=etcd-ca, and issue its certificates again";
+      "has a certificate from a CA without a name, which Java rejects. Give the CA a subject, such"
+          + " as CN=etcd-ca, and issue its certificates again";
 
   private CertificateFile() {}
 

@@ -180,7 +180,8 @@ public final class CredentialBundle {
         use(trust, identity, true);
         hasFallenBack = true;
       } catch (SSLException | IllegalArgumentException e) {
-        ConnectionLog.get().debug("the JDK's TLS cannot be used either", e);
+        ConnectionLog.get()
+            .debug("cannot fall back from BoringSSL to the JDK's TLS implementation", e);
       }
     }
     return hasFallenBack;
@@ -194,7 +195,8 @@ public final class CredentialBundle {
   public Status explain(Status failure, Instant now) {
     if (isAboutIllegalName(failure.getCause())) {
       return failure.withDescription(
-          "No name matching this host is valid for the JDK, which refuses underscores, for example");
+          "No name matching this host can be verified, because the JDK rejects the host name as"
+              + " illegal, for example if it has an underscore");
     }
     if (trust == null || !isAboutOurCertificate(failure.getCause())) {
       return failure;
@@ -203,7 +205,7 @@ public final class CredentialBundle {
     return failure.withDescription(
         failure.getDescription()
             + "; "
-            + (ours == null ? "we showed no certificate" : ours.describe(now)));
+            + (ours == null ? "the client presented no certificate" : ours.describe(now)));
   }
 
   /** Returns the client certificate, if there is one and it is known. */

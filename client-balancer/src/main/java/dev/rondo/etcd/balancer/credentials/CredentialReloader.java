@@ -99,7 +99,7 @@ public final class CredentialReloader {
   private void warn(Set<String> found) {
     for (String problem : found) {
       if (problems.add(problem)) {
-        log.warn("credentials are kept as they were, and looked at again: {}", problem);
+        log.warn("cannot reload the TLS files; keeping the current ones and retrying: {}", problem);
       }
     }
     if (found.isEmpty()) {

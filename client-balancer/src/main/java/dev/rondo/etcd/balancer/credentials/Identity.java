@@ -31,7 +31,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   /** Describes the owner of the certificate, and whether it has expired or is not yet valid. */
   String describe(Instant now) {
     X509Certificate ours = certificate();
-    String who = "our certificate " + ours.getSubjectX500Principal();
+    String who = "the client certificate " + ours.getSubjectX500Principal();
     Instant from = ours.getNotBefore().toInstant();
     Instant until = ours.getNotAfter().toInstant();
     if (now.isAfter(until)) {

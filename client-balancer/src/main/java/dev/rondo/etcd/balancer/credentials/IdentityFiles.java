@@ -37,7 +37,11 @@ public final class IdentityFiles {
     }
     String kind = certificates.get(0).getPublicKey().getAlgorithm();
     throw new IllegalArgumentException(
-        keyFile + " must hold a key of the certificate's kind (" + kind + "), but does not");
+        "the key in "
+            + keyFile
+            + " is damaged or does not match the certificate's key type ("
+            + kind
+            + ")");
   }
 
   /** Returns {@code own}, followed by the certificates that lead from it to its CA. */

@@ -45,7 +45,10 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
       }
       if (matcher.group(3) == null) {
         throw new IllegalArgumentException(
-            file + " must hold whole PEM blocks, but one has no end (BEGIN " + label + ")");
+            file
+                + " must hold whole PEM blocks, but a block has no END line (BEGIN "
+                + label
+                + ")");
       }
       String body = matcher.group(2);
       blocks.add(

@@ -105,7 +105,7 @@ final class PemKey {
         .chars()
         .allMatch(character -> character >= ' ' && character <= '~')) {
       throw new IllegalArgumentException(
-          "the password of " + file + " must be printable ASCII, but is not");
+          "the password of " + file + " must contain only printable ASCII characters");
     }
     Cipher cipher;
     Key key;
@@ -124,8 +124,8 @@ final class PemKey {
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           file
-              + " must hold a key that is encrypted in a way the JDK knows, such as PBES2 with AES,"
-              + " but does not (openssl pkcs8 -topk8 -v2 aes-256-cbc converts it)");
+              + " must hold a key with an encryption that the JDK supports, such as PBES2 with AES"
+              + " (openssl pkcs8 -topk8 -v2 aes-256-cbc converts it)");
     } finally {
       opening.clearPassword();
     }

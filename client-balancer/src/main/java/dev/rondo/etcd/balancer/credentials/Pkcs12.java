@@ -67,7 +67,7 @@ public final class Pkcs12 {
     Certificate[] chain = store.getCertificateChain(alias);
     if (!(store.getKey(alias, password) instanceof PrivateKey key) || chain == null) {
       throw new IllegalArgumentException(
-          file + " must hold a private key with its certificate, but does not");
+          file + " does not hold a private key together with its certificate");
     }
     if (!KeyPairs.belongTogether(key, chain[0].getPublicKey())) {
       throw new IllegalArgumentException(
@@ -100,7 +100,6 @@ public final class Pkcs12 {
   }
 
   private static IllegalArgumentException damaged(Path file) {
-    return new IllegalArgumentException(
-        file + " must be a PKCS#12 file, but is none or is damaged");
+    return new IllegalArgumentException(file + " is not a PKCS#12 file, or is damaged");
   }
 }

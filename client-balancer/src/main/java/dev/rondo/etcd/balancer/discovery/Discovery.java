@@ -217,7 +217,7 @@ public final class Discovery {
     String reason = MemberLookup.reason(cause);
     if (reportFailure(MEMBER_LIST, reason)
         && cause instanceof MemberLookup.MemberListMismatchException) {
-      log.warn("{}: the endpoints stay as they are", reason);
+      log.warn("ignoring the member list and keeping the current endpoints: {}", reason);
     }
   }
 

@@ -53,10 +53,11 @@ final class MemberLookup {
 
     private MemberListMismatchException(long expected, long seen) {
       super(
-          "a member of another cluster answered: the cluster's id must be "
+          "a member of another cluster answered (cluster ID "
+              + Long.toHexString(seen)
+              + " instead of "
               + Long.toHexString(expected)
-              + ", was "
-              + Long.toHexString(seen));
+              + "); check where the endpoints lead");
     }
   }
 
@@ -102,10 +103,11 @@ final class MemberLookup {
             .toList();
     if (endpoints.isEmpty()) {
       throw new IllegalStateException(
-          "no member that was started and is no learner has a URL that can be used with "
+          "no started voting member has a URL that can be used with "
               + scheme
-              + ": "
-              + answer.getMembersList().stream().map(Member::getClientURLsList).toList());
+              + "; the members advertise "
+              + answer.getMembersList().stream().map(Member::getClientURLsList).toList()
+              + ". Check their --advertise-client-urls, or MemberSync.Builder.mapping(...)");
     }
     cluster.listed(seen);
     isIdRequired = seen != 0;

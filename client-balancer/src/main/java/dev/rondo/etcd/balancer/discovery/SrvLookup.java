@@ -42,7 +42,7 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
     records.forEach(record -> srv.domain().addTarget(record.target()));
     List<List<Endpoint>> groups = groups(records);
     if (groups.isEmpty()) {
-      throw new DnsException("names no endpoint" + other());
+      throw new DnsException("no usable SRV records found" + other());
     }
     return new SrvAnswer(groups, ttl(records));
   }
@@ -83,10 +83,10 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
           ? ""
           : ", but "
               + srv.otherService()
-              + " does: "
+              + " has records; "
               + (scheme.isSecure()
-                  ? "it is used with DnsSrv.Builder.plaintext"
-                  : "it is used without DnsSrv.Builder.plaintext");
+                  ? "to use them without TLS, set DnsSrv.Builder.plaintext(true)"
+                  : "to use them with TLS, remove DnsSrv.Builder.plaintext(true)");
     } catch (DnsException e) {
       return "";
     }

@@ -117,7 +117,8 @@ public final class DnsClient implements AutoCloseable {
   public List<SrvRecord> srvRecords(String name) throws DnsException {
     List<InetSocketAddress> inTurn = servers.inTurn(name);
     if (inTurn.isEmpty()) {
-      throw new DnsException("this machine knows no DNS server");
+      throw new DnsException(
+          "no DNS server is configured on this machine; set dnsServers(...) on the builder");
     }
     long end = nanoTime.getAsLong() + MAX_DURATION.toNanos();
     Set<String> failures = new LinkedHashSet<>();
@@ -201,7 +202,7 @@ public final class DnsClient implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       answer.cancel(false);
-      throw new DnsException("was not queried to the end: the thread was interrupted");
+      throw new DnsException("could not be queried: the thread was interrupted");
     } finally {
       pendingQueries.remove(answer);
     }
