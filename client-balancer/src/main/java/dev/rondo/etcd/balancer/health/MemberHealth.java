@@ -117,20 +117,20 @@ public final class MemberHealth {
     String noQuorum =
         confirmations.isLastWordLeaderless()
             ? "it sees no leader"
-            : "it lets a write and a probe wait";
+            : "a write and a quorum probe are unanswered";
     return switch (verdict) {
-      case HEALTHY, NOT_CONNECTED -> "nothing speaks against it";
+      case HEALTHY, NOT_CONNECTED -> "no problem detected";
       case SLOW ->
           "it answers reads "
               + slowBy().orElse(Duration.ZERO).toMillis()
               + " ms later than the quickest member";
       case DEFRAGMENTING -> "this client has asked it to defragment its store";
-      case STALE -> "its heartbeats are late, which may be due to this client's network";
+      case STALE -> "its watch heartbeats are overdue, which may be due to this client's network";
       case NO_QUORUM -> noQuorum;
       case BEHIND ->
           isCorrupt
               ? "etcd has raised the CORRUPT alarm for it, so its data may be damaged"
-              : "it lets reads wait that others answer, as with a slow disk or network";
+              : "reads are overdue at this member but not at others; check its disk and network";
       case ISOLATED -> noQuorum + ", while another member has a quorum";
       case SILENT -> "it does not respond to a probe, while another member does" + silenceHint();
     };
@@ -138,7 +138,9 @@ public final class MemberHealth {
 
   /** Returns what to add to a reason, if more is known about why the member is silent. */
   public String silenceHint() {
-    return signs.isStoreBlocked() ? " (its process runs, and may wait for the disk)" : "";
+    return signs.isStoreBlocked()
+        ? " (its process is running, but may be blocked on disk I/O)"
+        : "";
   }
 
   MemberEvidence takeEvidence(ConnectionState connection) {
