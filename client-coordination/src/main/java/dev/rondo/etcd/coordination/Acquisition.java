@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
@@ -74,7 +75,7 @@ record Acquisition<H extends HeldLock>(
 
   private EtcdException failure(Throwable cause) {
     if (cause instanceof TimeoutException) {
-      String detail = "not acquired within " + timeout + ": " + cause.getMessage();
+      String detail = "not acquired within " + DurationText.of(timeout) + ": " + cause.getMessage();
       return failure(Code.DEADLINE_EXCEEDED, detail, cause);
     }
     return cause instanceof EtcdException known

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -78,6 +79,6 @@ public final class AsyncCoordinationClient {
 
   @Override
   public String toString() {
-    return "AsyncCoordinationClient[ttl=" + recipes.sessions().ttl() + "]";
+    return "AsyncCoordinationClient[ttl=" + DurationText.of(recipes.sessions().ttl()) + "]";
   }
 }

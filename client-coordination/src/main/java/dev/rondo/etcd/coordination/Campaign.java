@@ -138,7 +138,10 @@ public final class Campaign implements AutoCloseable {
       // by a close
     } catch (InterruptedException e) {
       if (!isStopped) {
-        reportEnd(Code.CANCELLED, "its thread was interrupted; to stop a campaign, close it");
+        reportEnd(
+            Code.CANCELLED,
+            "the campaign's thread was interrupted. Start a new campaign to rejoin,"
+                + " and use close() to stop one");
       }
       Thread.currentThread().interrupt();
     } finally {
@@ -181,7 +184,8 @@ public final class Campaign implements AutoCloseable {
       backoff.reset();
     } catch (InterruptedException e) {
       if (!FailureLog.isOnlyStop(e)) {
-        FailureLog.warn(log, "the leader's task has failed after an interrupt", e);
+        FailureLog.warn(
+            log, "the leader's task has failed after an interrupt; the campaign stops", e);
       }
       throw e;
     } catch (Exception | Error e) {
@@ -222,7 +226,8 @@ public final class Campaign implements AutoCloseable {
     } else if (given != null && !given.isAlive()) {
       reportEnd(
           Code.LEASE_NOT_FOUND,
-          "its session has ended; a campaign without a given session opens its own");
+          "the campaign's session has ended. Start a new campaign; without with(session),"
+              + " it opens its own sessions as needed");
       isStopped = true;
     } else if (code != lastFailure && code != Code.CLOSED) {
       FailureLog.warn(log, Election.CAMPAIGN_FAILED, failure);
@@ -232,7 +237,9 @@ public final class Campaign implements AutoCloseable {
 
   private void reportEnd(Code code, String reason) {
     recipes.reportUnhandledEnd(
-        "campaign", code, "this process no longer stands for the election " + name + ": " + reason);
+        "campaign",
+        code,
+        "this process is no longer a candidate in election " + name + ": " + reason);
   }
 
   private <T> T await(CompletableFuture<T> next) throws InterruptedException {

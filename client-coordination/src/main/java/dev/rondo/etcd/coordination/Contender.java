@@ -268,7 +268,8 @@ final class Contender<H extends HeldLock> {
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
         role.operation(),
-        "the key of this attempt was deleted, by somebody else or with the lease of its session",
+        "this attempt's key is no longer in the queue, because somebody deleted the key or the"
+            + " session's lease has ended. Try again",
         null);
   }
 
@@ -283,7 +284,8 @@ final class Contender<H extends HeldLock> {
               Code.FAILED_PRECONDITION,
               WriteOutcome.NOT_APPLIED,
               role.operation(),
-              "others use another number of permits than %s, namely %s"
+              ("the number of permits is %s here, but %s for the current holders. Use the same"
+                      + " number everywhere, and a name that no lock or election uses")
                   .formatted(role.permits(), QueueRole.permitsOf(older.get(0))),
               null));
     } else if (older.size() < role.permits()) {

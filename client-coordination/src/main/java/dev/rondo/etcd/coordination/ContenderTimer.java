@@ -2,6 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
@@ -44,7 +45,8 @@ final class ContenderTimer {
   private static Duration checked(String name, Duration time) {
     if (Objects.requireNonNull(time, name).isNegative() || time.compareTo(Contender.LONGEST) > 0) {
       throw new IllegalArgumentException(
-          name + " must be between PT0S and " + Contender.LONGEST + ", was " + time);
+          "%s must be between 0 s and %s, but was %s"
+              .formatted(name, DurationText.of(Contender.LONGEST), DurationText.of(time)));
     }
     return time;
   }

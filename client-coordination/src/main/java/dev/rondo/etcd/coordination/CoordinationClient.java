@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -243,6 +244,6 @@ public final class CoordinationClient {
 
   @Override
   public String toString() {
-    return "CoordinationClient[ttl=" + ttl() + "]";
+    return "CoordinationClient[ttl=" + DurationText.of(ttl()) + "]";
   }
 }

@@ -193,7 +193,7 @@ public final class Counter {
    */
   public long next(int block) {
     if (block < 1) {
-      throw new IllegalArgumentException("block must be at least 1, was " + block);
+      throw new IllegalArgumentException("block must be at least 1, but was " + block);
     }
     lock.lock();
     try {

@@ -38,9 +38,10 @@ public final class Election {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
   private static final String OPERATION = "election";
 
-  static final String CAMPAIGN_FAILED = "the campaign has failed; this process stands again";
+  static final String CAMPAIGN_FAILED =
+      "an attempt to become the leader has failed; this process campaigns again";
   static final String TASK_FAILED =
-      "the leader's task has failed; this process has resigned and stands again";
+      "the leader's task has failed; this process resigns and campaigns again";
 
   private final Recipes recipes;
   private final String name;
@@ -131,7 +132,11 @@ public final class Election {
     } catch (Exception | Error e) {
       // Logged too, because on an executor nobody may ever see the exception.
       if (!FailureLog.isOnlyStop(e)) {
-        FailureLog.warn(log, "this process no longer stands for election", e);
+        FailureLog.warn(
+            log,
+            "leadRepeatedly has failed, so this process is no longer a candidate."
+                + " Fix the cause, and call leadRepeatedly again",
+            e);
       }
       throw e;
     }
@@ -194,7 +199,10 @@ public final class Election {
     if (thrown != null
         && !FailureLog.isOnlyStop(thrown)
         && !FailureLog.isOnly(Code.GUARD_FAILED, thrown)) {
-      String when = isClosed ? "as its campaign closes" : "after a loss; this process stands again";
+      String when =
+          isClosed
+              ? "while its campaign was closing"
+              : "after the leadership was lost; this process campaigns again";
       FailureLog.warn(log, "the leader's task has failed " + when, thrown);
     }
   }

@@ -179,7 +179,8 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   /** Throws an {@link UnsupportedOperationException}: a signal could not reach other processes. */
   @Override
   public Condition newCondition() {
-    throw new UnsupportedOperationException("a lock in etcd has no conditions");
+    throw new UnsupportedOperationException(
+        "FencedLock does not support conditions, because a signal cannot reach other processes");
   }
 
   private HeldLock owned() {

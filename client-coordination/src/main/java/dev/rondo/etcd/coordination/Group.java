@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -91,9 +92,9 @@ public final class Group implements AutoCloseable {
     }
     if (!hasWarned.getAndSet(ignored != null) && ignored != null) {
       log.warn(
-          "a group ignores {}, a key without a lease or a name. Delete that key;"
-              + " a running member of its name then returns. To edit a member's value,"
-              + " use etcdctl put --ignore-lease",
+          "a group ignores {}, because that key has no lease or no member name. Delete the key;"
+              + " if its member is still running, that member then rejoins. To edit a member's"
+              + " value, use etcdctl put --ignore-lease",
           KeyRange.key(ignored));
     }
     return found;
@@ -129,6 +130,6 @@ public final class Group implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "Group[keys=" + members.range() + ", ttl=" + ttl + "]";
+    return "Group[keys=" + members.range() + ", ttl=" + DurationText.of(ttl) + "]";
   }
 }

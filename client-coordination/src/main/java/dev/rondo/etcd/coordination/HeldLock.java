@@ -44,7 +44,8 @@ public class HeldLock implements AutoCloseable {
     }
     boolean isAlive = key.session().isAlive();
     String warning =
-        "the %s at %s is lost, and others may hold it now: %s; stop the work in onLoss, and write through kv()"
+        ("the %s at %s is lost, and others may hold it now: %s. Register an onLoss listener"
+                + " that stops the work, and write through the lock's kv()")
             .formatted(key.role().operation(), key.role().keys(), lossReason());
     recipes.reportUnhandledEnd("lock", isAlive ? Code.GUARD_FAILED : Code.LEASE_NOT_FOUND, warning);
   }
@@ -106,7 +107,8 @@ public class HeldLock implements AutoCloseable {
         .map(reason -> "its session has ended, because " + reason)
         .orElse(
             isAbandoned
-                ? "the client could not confirm it"
+                ? "the client resigned, because it could not confirm the leadership with etcd or"
+                    + " because the leader's task called System.exit"
                 : "its key was deleted, or its lease revoked");
   }
 
@@ -146,7 +148,11 @@ public class HeldLock implements AutoCloseable {
 
   static EtcdException noLongerHeld() {
     return EtcdException.of(
-        Code.GUARD_FAILED, WriteOutcome.NOT_APPLIED, "lock", "no longer held", null);
+        Code.GUARD_FAILED,
+        WriteOutcome.NOT_APPLIED,
+        "lock",
+        "no longer held, because it was lost or released. Stop the work that the lock protects",
+        null);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.coordination;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
@@ -86,10 +87,10 @@ final class LeaderThread {
   private synchronized void hooksTimedOut() {
     if (!taskEnd.isDone()) {
       log.warn(
-          "the leader's task in {} has called System.exit {} ago, and a shutdown hook still keeps"
-              + " the JVM alive. This process resigns",
+          "the leader's task in election {} called System.exit {} ago, but the JVM is still"
+              + " running, so this process resigns. Look for a slow or blocked shutdown hook",
           leadership.key().role().name(),
-          leadership.ttl());
+          DurationText.of(leadership.ttl()));
       giveUp();
     }
   }

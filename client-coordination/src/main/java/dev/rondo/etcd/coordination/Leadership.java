@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import java.time.Duration;
 import java.util.Objects;
@@ -37,7 +38,7 @@ public final class Leadership extends HeldLock {
   public boolean stopAndJoin(Thread worker, Runnable stop) {
     Objects.requireNonNull(stop, "stop");
     if (Objects.requireNonNull(worker, "worker").equals(Thread.currentThread())) {
-      throw new IllegalArgumentException("worker must be another thread, was the calling one");
+      throw new IllegalArgumentException("worker must not be the calling thread");
     }
     stop.run();
     return monitor(worker).join();
@@ -64,7 +65,7 @@ public final class Leadership extends HeldLock {
   void logLoss() {
     if (!scheduler().isClosed() && !key().session().hasEndedWithClient()) {
       log.info(
-          "this process has lost its leadership in {}, and stands again: {}",
+          "this process has lost its leadership in election {}, and campaigns again: {}",
           key().role().name(),
           lossReason());
     }
@@ -78,10 +79,13 @@ public final class Leadership extends HeldLock {
         ttl(),
         stack ->
             log.warn(
-                "the leader's task in {} was asked to end {} ago, and still runs. {} until it ends. Its thread is {}",
+                "the leader's task in election {} was asked to end {} ago, but is still running."
+                    + " {} until the task ends. Check where the task is blocked; its thread is {}",
                 key().role().name(),
-                ttl(),
-                isHeld() ? "Nobody else can lead" : "It no longer leads, and does not stand again",
+                DurationText.of(ttl()),
+                isHeld()
+                    ? "Nobody else can lead"
+                    : "This process is no longer the leader, and cannot rejoin the election",
                 stack));
   }
 }

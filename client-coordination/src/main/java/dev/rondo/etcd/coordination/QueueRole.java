@@ -38,7 +38,7 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
   QueueRole {
     Recipes.checkName(name);
     if (permits < 1) {
-      throw new IllegalArgumentException("permits must be at least 1, was " + permits);
+      throw new IllegalArgumentException("permits must be at least 1, but was " + permits);
     }
   }
 
@@ -56,7 +56,7 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
   static void checkHolderName(String name) {
     if (!HOLDER_NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
       throw new IllegalArgumentException(
-          "name must have 1 to 128 characters, and no slashes or control characters, was \""
+          "name must have 1 to 128 characters, and no slashes or control characters, but was \""
               + name
               + '"');
     }

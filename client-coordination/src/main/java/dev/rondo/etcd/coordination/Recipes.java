@@ -72,7 +72,7 @@ record Recipes(
   /** Checks the name of a lock, a group or the like, which becomes a part of its keys. */
   static void checkName(String name) {
     if (Objects.requireNonNull(name, "name").isEmpty()) {
-      throw new IllegalArgumentException("name must have at least one character, was empty");
+      throw new IllegalArgumentException("name must not be empty");
     }
   }
 

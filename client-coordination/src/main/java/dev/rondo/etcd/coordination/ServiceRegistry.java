@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.coordination.registry.sync.CachedDirectory;
@@ -71,7 +72,8 @@ public final class ServiceRegistry<T> {
    */
   public ServiceRegistry<T> withGrace(Duration grace) {
     if (Objects.requireNonNull(grace, "grace").isNegative()) {
-      throw new IllegalArgumentException("grace must not be negative, was " + grace);
+      throw new IllegalArgumentException(
+          "grace must not be negative, but was " + DurationText.of(grace));
     }
     return new ServiceRegistry<>(context, ttl, grace);
   }
@@ -114,6 +116,7 @@ public final class ServiceRegistry<T> {
 
   @Override
   public String toString() {
-    return "ServiceRegistry[root=%s, ttl=%s, grace=%s]".formatted(root(), ttl, grace);
+    return "ServiceRegistry[root=%s, ttl=%s, grace=%s]"
+        .formatted(root(), DurationText.of(ttl), DurationText.of(grace));
   }
 }

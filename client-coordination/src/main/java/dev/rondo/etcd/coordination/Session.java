@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -72,7 +73,8 @@ public final class Session implements AutoCloseable {
     Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
     if (margin.compareTo(most) > 0) {
       throw new IllegalArgumentException(
-          "margin must be at most a third of the time to live, " + most + ", was " + margin);
+          "margin must be at most %s, a third of the granted TTL, but was %s"
+              .formatted(DurationText.of(most), DurationText.of(margin)));
     }
     this.connection = connection;
     this.lease = lease;
@@ -167,7 +169,11 @@ public final class Session implements AutoCloseable {
    */
   private void leaveToCopy() {
     if (!isOver()) {
-      log.warn("lease {} is also used by a copy of this process; ending its session here", lease());
+      log.warn(
+          "lease {} is also used by a copy of this process, so this process ends its session and"
+              + " loses the session's locks. Take process images (CRaC, SnapStart, VM clones)"
+              + " before the first lock is acquired",
+          lease());
       List<QueueKey> own = List.copyOf(queueKeys.values());
       endReason.compareAndSet(null, "a copy of this process uses its lease");
       lease.release();
@@ -221,7 +227,8 @@ public final class Session implements AutoCloseable {
   static void check(Duration ttl, Duration margin) {
     Recipes.checkTtl(ttl);
     if (Objects.requireNonNull(margin, "margin").isNegative()) {
-      throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
+      throw new IllegalArgumentException(
+          "margin must not be negative, but was " + DurationText.of(margin));
     }
   }
 
@@ -236,7 +243,11 @@ public final class Session implements AutoCloseable {
         ? CompletableFuture.completedFuture(this)
         : CompletableFuture.failedFuture(
             EtcdException.of(
-                Code.CLOSED, WriteOutcome.NOT_APPLIED, "session", "the session has ended", null));
+                Code.CLOSED,
+                WriteOutcome.NOT_APPLIED,
+                "session",
+                "the session has ended. Open a new session",
+                null));
   }
 
   /** Returns a number for the next key. It is drawn now, so that a copy draws another one. */

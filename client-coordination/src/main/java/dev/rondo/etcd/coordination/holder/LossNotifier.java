@@ -148,7 +148,8 @@ public final class LossNotifier {
     if (!stopped.isDone() && !tasks.scheduler().isClosed()) {
       log.warn(
           "the {} was lost {} s ago, but {} has not finished; another process may take over"
-              + " while this process still works",
+              + " while this one is still working. Keep onLoss listeners short, and make a"
+              + " leader's task end promptly when it is interrupted",
           name.get(),
           STOP_TIMEOUT.toSeconds(),
           taskEnd.isDone() ? "an onLoss listener" : "the leader's task");
@@ -199,7 +200,11 @@ public final class LossNotifier {
       try {
         listener.run();
       } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
-        FailureLog.warn(log, "the listener of a lock has thrown an exception", e);
+        FailureLog.warn(
+            log,
+            "a lock's onLoss listener has thrown an exception, so the work that the lock protects"
+                + " may not have stopped",
+            e);
       } finally {
         finish();
       }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -159,7 +160,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     if (!lists.isLoaded()) {
       EtcdException last = lastFailure().orElse(null);
       String detail =
-          "not loaded yet" + (last == null ? "; see awaitLoaded" : ": " + last.reason());
+          "not loaded yet" + (last == null ? "; call awaitLoaded first" : ": " + last.reason());
       throw EtcdException.of(Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, OPERATION, detail, last);
     }
   }
@@ -183,7 +184,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     Duration left = codec.helpUntil(loadedOrEnded, timeout);
     if (!lists.isLoaded()
         && !context.await(statuses, () -> status().state() != State.LOADING, left)) {
-      String late = codec.explain("not loaded within " + timeout);
+      String late = codec.explain("not loaded within " + DurationText.of(timeout));
       throw context.waitFailed(OPERATION, WriteOutcome.NOT_APPLIED, late, lastFailure());
     }
     checkReadable();

@@ -16,7 +16,9 @@ public record InstanceKey(String service, String id) {
     Objects.requireNonNull(id, "id");
     if (id.isEmpty() || id.contains("/") || !isText(id)) {
       throw new IllegalArgumentException(
-          "the id of an instance must be a text without slashes, was \"" + id + '"');
+          "the id of an instance must be non-empty, valid Unicode without slashes, but was \""
+              + id
+              + '"');
     }
   }
 
@@ -24,7 +26,8 @@ public record InstanceKey(String service, String id) {
     Objects.requireNonNull(service, "service");
     if (service.isEmpty() || service.endsWith("/") || !isText(service)) {
       throw new IllegalArgumentException(
-          "the name of a service must be a text that does not end with a slash, was \""
+          "the name of a service must be non-empty, valid Unicode that does not end with a slash,"
+              + " but was \""
               + service
               + '"');
     }

@@ -37,12 +37,14 @@ final class LastFailure {
     boolean isRepeated = get().filter(last -> last.code() == next.code()).isPresent();
     // The connection logs outages itself.
     if (isRepeated || next.code().isTransient() || next.code() == Code.CLOSED) {
-      log.debug("an attempt of a {} failed", operation, next);
+      log.debug("a request for a {} has failed", operation, next);
     } else {
       String advice = // more than the refused call names
-          next.code() == Code.PERMISSION_DENIED ? "; it needs the permission readwrite" : "";
+          next.code() == Code.PERMISSION_DENIED
+              ? "; the user needs the readwrite permission for the instance's key"
+              : "";
       log.warn(
-          "a %s was refused, and keeps trying%s: %s"
+          "a request for a %s has failed, and the client keeps retrying%s: %s"
               .formatted(operation, advice, next.getMessage()),
           next.code() == Code.CANCELLED ? next.getCause() : null); // what an interceptor has thrown
     }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -161,7 +162,9 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private void keyChanged(BoundKey changed) {
     if (changed.state() == BoundKey.State.TAKEN) {
       log.warn(
-          "an instance with the same id, or a manual edit, replaces this instance until the key is deleted: {}",
+          "this instance's registry entry {} was overwritten by another instance with the same id,"
+              + " or by a manual edit. This instance registers again once that key is deleted;"
+              + " give each instance its own id",
           KeyRange.key(key));
     }
     publish();
@@ -262,12 +265,16 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
       throw context.waitFailed(
           OPERATION,
           WriteOutcome.UNKNOWN,
-          "not registered within " + timeout + reason,
+          "not registered within " + DurationText.of(timeout) + reason,
           status().failure());
     }
     if (isIn(State.LEAVING, State.LEFT, State.CLOSED)) {
       throw EtcdException.of(
-          Code.CLOSED, WriteOutcome.UNKNOWN, OPERATION, "it or its connection was closed", null);
+          Code.CLOSED,
+          WriteOutcome.UNKNOWN,
+          OPERATION,
+          "the instance is leaving or has left, or the connection was closed",
+          null);
     }
   }
 
@@ -278,7 +285,8 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
     RegistrationStatus status = status();
     if (status.state() != State.LEFT) {
       log.warn(
-          "an instance may still be listed after its registration was closed: {}, {}",
+          "an instance may still be listed until its lease expires, because etcd had not confirmed"
+              + " its removal when close() returned: {}, {}",
           KeyRange.key(key),
           status);
     }

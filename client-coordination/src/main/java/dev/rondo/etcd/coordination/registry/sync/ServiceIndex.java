@@ -69,7 +69,8 @@ final class ServiceIndex<T> {
     if (key == null) {
       if (before == null) {
         log.warn(
-            "skipping an entry of the registry whose key is not service/id: {}",
+            "skipping an entry of the registry whose key does not have the form service/id: {}."
+                + " Store other data outside the registry's root prefix",
             KeyRange.key(kv.key()));
       }
     } else if (before == null
