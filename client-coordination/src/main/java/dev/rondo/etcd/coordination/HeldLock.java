@@ -44,9 +44,9 @@ public class HeldLock implements AutoCloseable {
     }
     boolean isAlive = key.session().isAlive();
     String warning =
-        ("the %s at %s is lost, and others may hold it now: %s. Register an onLoss listener"
-                + " that stops the work, and write through the lock's kv()")
-            .formatted(key.role().operation(), key.role().keys(), lossReason());
+        "the %s at %s is lost, and others may hold it now: %s"
+                .formatted(key.role().operation(), key.role().keys(), lossReason())
+            + ". Register an onLoss listener that stops the work, and write through the lock's kv()";
     recipes.reportUnhandledEnd("lock", isAlive ? Code.GUARD_FAILED : Code.LEASE_NOT_FOUND, warning);
   }
 
