@@ -108,7 +108,7 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
       call.end(
           cause instanceof EtcdException
               ? cause
-              : abandonment(Code.CANCELLED, "the caller stopped waiting", cause));
+              : abandonment(Code.CANCELLED, "the caller gave up", cause));
     }
   }
 
