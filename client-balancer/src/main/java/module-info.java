@@ -1,4 +1,8 @@
-/** The connection under all Rondo clients: endpoints, balancer, credentials and retry. */
+/**
+ * Provides the {@link dev.rondo.etcd.balancer.Connection} through which all Rondo clients reach
+ * etcd. The connection manages the endpoints, balances requests across the members, retries failed
+ * calls, and handles TLS and authentication.
+ */
 module dev.rondo.etcd.balancer {
   requires transitive dev.rondo.etcd.api;
   requires static transitive org.jspecify;

@@ -2,34 +2,49 @@ package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.Code;
 
-/** Adds what to do to the errors that programs meet first, because etcd's texts do not say it. */
+/**
+ * Appends a suggested remedy to the messages of common errors, because etcd's own error texts do
+ * not say what to do.
+ */
 public final class Advice {
   private Advice() {}
 
-  /** What a message says if the outcome of a call is unknown. */
+  /**
+   * The kinds of advice for a call whose outcome is unknown, which means that etcd may or may not
+   * have applied the request.
+   */
   public enum UnknownOutcome {
-    /** For calls that are safe to repeat, or are steps of another one. */
+    /**
+     * No advice. Used for calls that are safe to repeat, and for calls that are only a step of a
+     * larger operation.
+     */
     NONE,
-    /** For a write of keys without {@code exactlyOnce}. */
+    /** Advice for a write of keys that is made without the setting {@code exactlyOnce}. */
     PLAIN_WRITE,
-    /** For a write of keys with it. */
+    /** Advice for a write of keys that is made with the setting {@code exactlyOnce}. */
     EXACTLY_ONCE_WRITE,
-    /** For a compaction, or a change of members, users or roles. */
+    /** Advice for other changes, such as a compaction or a change of members, users or roles. */
     OTHER_CHANGE;
 
     private static final String WRITE = ". The write may have been applied";
     private static final String CHANGE = ". The change may have been applied";
 
-    /** Returns {@code reason} without the advice, for an API in which other things help. */
+    /**
+     * Returns {@code reason} without the advice that {@link #addTo} has appended. The jetcd bridge
+     * uses this method, because the advice is written for Rondo's own API.
+     */
     public static String removeFrom(String reason) {
       int start = Math.max(reason.lastIndexOf(WRITE), reason.lastIndexOf(CHANGE));
       return start < 0 ? reason : reason.substring(0, start);
     }
 
-    /** Returns {@code reason}, followed by the advice for a call that has ended with this code. */
+    /**
+     * Returns {@code reason}, followed by the advice for a call that has failed with {@code code}
+     * and an unknown outcome.
+     */
     public String addTo(String reason, Code code) {
       if (code == Code.PERMISSION_DENIED) {
-        return reason; // it ends with a command to paste
+        return reason; // the message ends with a command to copy, so append nothing
       }
       String read = reason + WRITE + ": read the key to find out";
       return switch (this) {

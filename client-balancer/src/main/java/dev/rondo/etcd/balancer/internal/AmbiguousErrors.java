@@ -10,15 +10,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Interprets errors whose meaning depends on the request. */
+/**
+ * Interprets errors that have more than one possible meaning, by looking at the request that caused
+ * them.
+ */
 public final class AmbiguousErrors {
   private static final Pattern SIZE = Pattern.compile("larger than max \\((\\d{1,18}) vs");
 
   private AmbiguousErrors() {}
 
   /**
-   * Returns whether an error of Go's gRPC about the size of a message is not about the request. A
-   * proxy sends the same text if the response of a member is too large for it.
+   * Returns whether a "larger than max" error from gRPC for Go is about the response rather than
+   * the request. etcd sends this error for a request that is too large, but a proxy sends the same
+   * text if a member's response is too large for the proxy. The error is about the response if the
+   * size that it reports exceeds the size of the request.
    */
   public static boolean isAboutResponse(String error, Object request) {
     Matcher size = SIZE.matcher(error);
@@ -27,16 +32,22 @@ public final class AmbiguousErrors {
         && Long.parseLong(size.group(1)) > sent.getSerializedSize();
   }
 
-  /** Returns whether {@code request} may have been applied although a server sent {@code code}. */
+  /**
+   * Returns what is known about the outcome of {@code request} after a server has responded with
+   * the error {@code code}. This is the code's usual outcome, unless the error {@linkplain
+   * #mayBeAboutGet may be about a get} in a transaction.
+   */
   public static WriteOutcome outcome(Code code, Object request) {
     return mayBeAboutGet(code, request) ? WriteOutcome.UNKNOWN : code.outcome();
   }
 
   /**
-   * Returns whether {@code code} may be the refusal of a get in a transaction.
+   * Returns whether the error {@code code} may mean that etcd has rejected only a get inside a
+   * transaction, so that the transaction's writes may have been applied.
    *
-   * <p>Before etcd 3.7, only the member that responds looks at the gets of a transaction, unless
-   * they are nested. If it refuses one, all other members still apply the writes.
+   * <p>Before etcd 3.7, only the member that answers the request checks the gets of a transaction,
+   * unless they are in a nested transaction. If that member rejects a get, all other members still
+   * apply the writes.
    */
   public static boolean mayBeAboutGet(Code code, Object request) {
     return switch (code) {
@@ -48,7 +59,11 @@ public final class AmbiguousErrors {
     };
   }
 
-  /** A comparison needs the same permission as a get, and all members check that. */
+  /**
+   * Returns whether the transaction also has a comparison on the range that {@code get} reads. A
+   * comparison needs the same permission as a get, and all members check comparisons. So if that
+   * permission is missing, no member applies the transaction.
+   */
   private static boolean isCompared(RangeRequest get, TxnRequest txn) {
     return txn.getCompareList().stream()
         .anyMatch(

@@ -13,21 +13,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for calls on the caller's thread. All blocking methods use this class. */
+/**
+ * Blocks the caller's thread until an asynchronous call has finished. The blocking methods of all
+ * clients use this class.
+ */
 public final class Blocking {
   /**
-   * How long to wait after the deadline, in case the threads that should end the call are blocked.
+   * Limits how long a caller keeps waiting after the call's deadline has passed. The call normally
+   * fails by itself at its deadline, but it cannot do so if the threads that should fail it are
+   * blocked.
    */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private Blocking() {}
 
   /**
-   * Waits for {@code future}, until shortly after the deadline of its call. If the thread is
+   * Waits for {@code future} and returns its result. If the future belongs to a call with a
+   * deadline, the wait ends shortly after that deadline at the latest. If the thread is
    * interrupted, the call is cancelled, and the interrupt status stays set.
    *
-   * @throws EtcdException if the call failed or the thread was interrupted; its stack trace is that
-   *     of this thread
+   * @throws EtcdException if the call failed or the thread was interrupted. The exception has the
+   *     stack trace of the calling thread.
    */
   public static <T> T await(CompletableFuture<T> future) {
     try {
@@ -56,7 +62,7 @@ public final class Blocking {
     while (scheduler != null && !future.isDone()) {
       long left = ((Awaited) future).nanosLeft();
       scheduler.await(future, left > 0 ? Duration.ofNanos(left) : GRACE);
-      // A chained call may have started meanwhile.
+      // Read the deadline again: the operation may have started its next call during the wait.
       if (!future.isDone() && left <= 0 && ((Awaited) future).nanosLeft() <= 0) {
         throw new TimeoutException();
       }
@@ -65,8 +71,9 @@ public final class Blocking {
   }
 
   /**
-   * Returns the exception for a future that the caller has cancelled for this reason. The call may
-   * have ended at the same moment. Its result can then no longer be returned.
+   * Returns the exception to throw when the caller has stopped waiting for {@code future} and has
+   * cancelled it. {@code code} and {@code detail} say why. The call may have completed at the same
+   * moment, but its result is not returned in that case either.
    */
   public static EtcdException abandoned(
       CompletableFuture<?> future, Code code, String detail, Throwable cause) {
@@ -99,26 +106,33 @@ public final class Blocking {
                     .toArray(StackTraceElement[]::new));
   }
 
-  /** A future that creates the exception for a caller that has stopped waiting. */
+  /**
+   * Implemented by the futures of Rondo's calls. Tells a waiting caller how long to wait, and what
+   * may have happened to the request if the caller stops waiting.
+   */
   public interface Awaited {
-    /** Returns the scheduler on whose clock the caller waits; null to wait without a limit. */
+    /**
+     * Returns the scheduler whose clock times the caller's wait, or null if the caller should wait
+     * without a time limit.
+     */
     default @Nullable Scheduler scheduler() {
       return null;
     }
 
-    /** Returns the exception for the caller. */
+    /** Returns the exception for a caller that has stopped waiting for this future. */
     EtcdException abandoned(Code code, String detail, Throwable cause);
 
     /**
-     * Returns whether a request may have reached a server, even if that refused it. To be called
-     * once the future is done.
+     * Returns whether a request may have reached a server, even if the server then rejected it.
+     * Call this method only after the future is done.
      */
     default boolean wasSent() {
       return true;
     }
 
     /**
-     * Returns whether a failed attempt may still be applied, although a later one has succeeded.
+     * Returns whether etcd may still apply an earlier, failed attempt of this call, although a
+     * later attempt has succeeded.
      */
     default boolean mayBeRepeated() {
       return false;
@@ -130,8 +144,8 @@ public final class Blocking {
     }
 
     /**
-     * Returns the time until the deadline; {@link Long#MAX_VALUE} if the future has no deadline of
-     * its own.
+     * Returns the time until the call's deadline, or {@link Long#MAX_VALUE} if the future has no
+     * deadline of its own.
      */
     default long nanosLeft() {
       return Long.MAX_VALUE;

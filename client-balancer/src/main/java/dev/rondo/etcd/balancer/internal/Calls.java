@@ -24,22 +24,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls and opens streams over a connection, with the settings of one client. Immutable.
+ * Sends calls and opens streams over a connection. This is the interface through which the other
+ * client modules reach etcd. An instance combines a connection with the settings of one client.
+ * Instances are immutable: methods such as {@link #with} and {@link #async} return a modified copy.
  *
- * <p>Each call has a deadline, is retried by the retry rules, and fails with an {@link
- * EtcdException}. Cancelling its future cancels the attempt in flight.
+ * <p>Each call has a deadline, is retried as far as {@code RetryRules} allows, and reports failure
+ * as an {@link EtcdException}. Cancelling a call's future cancels the attempt in flight.
  */
 public interface Calls {
-  /** A connection, which has calls with the default settings. */
+  /** Implemented by the connection, to provide its {@code Calls} with the default settings. */
   interface Source {
     Calls calls();
   }
 
   /**
-   * Returns blocking calls over {@code connection} with the default settings.
+   * Returns the {@code Calls} of {@code connection}, with the default settings. Its futures
+   * complete on I/O threads, and are meant for {@link Blocking#await}.
    *
-   * @param connection a {@code Connection}; this package cannot depend on that type
-   * @throws IllegalArgumentException if it does not come from Rondo's builder
+   * @param connection a {@code Connection}. The parameter is an {@code Object} because this package
+   *     cannot depend on that type.
+   * @throws IllegalArgumentException if {@code connection} was not created by Rondo's builder
    */
   static Calls over(Object connection) {
     if (requireNonNull(connection, "connection") instanceof Source source) {
@@ -49,62 +53,80 @@ public interface Calls {
         "connection must come from Connection.builder(), was a " + connection.getClass().getName());
   }
 
-  /** Returns the settings of these calls. */
+  /** Returns the settings that this instance applies to each call. */
   CallSettings settings();
 
-  /** Returns calls with other settings. */
+  /** Returns a copy that uses the given settings. */
   Calls with(CallSettings settings);
 
-  /** Returns calls with this timeout, or with the shortest one if no time is left. */
+  /**
+   * Returns a copy whose timeout is {@code left}, but at least 1 ms, so that the timeout is valid
+   * even if no time is left.
+   */
   default Calls within(Duration left) {
     Duration shortest = Duration.ofMillis(1);
     return with(settings().with(call -> call.timeout(Durations.max(left, shortest))));
   }
 
   /**
-   * Returns calls whose futures complete on the application's executor, so that callers can add any
-   * callbacks. The futures of other calls complete on I/O threads, and may only be used with {@link
-   * Blocking#await}.
+   * Returns a copy whose futures complete on the application's executor, so that callers can safely
+   * attach any callback. Without this method or {@link #background}, futures complete on I/O
+   * threads, and may only be used with {@link Blocking#await}.
    */
   Calls async();
 
   /**
-   * Returns calls whose futures complete, and whose listeners are called, on the connection's own
-   * threads. The client uses them for its own tasks, so that a busy executor of the application
-   * delays only the application's callbacks.
+   * Returns a copy that completes futures and calls listeners on the connection's own threads. The
+   * client uses this for its background work, so that a busy application executor delays only the
+   * application's callbacks.
    */
   Calls background();
 
   /**
-   * Returns calls that go only to {@code endpoint}, and are not retried.
+   * Returns a copy whose calls go only to {@code endpoint} and never fail over to another endpoint.
+   * A failed call is retried, at the same endpoint, only if the server was reached and has
+   * certainly not processed the request. If the attempt to connect to the endpoint has failed,
+   * calls fail immediately.
    *
-   * @throws IllegalArgumentException if it is not an endpoint of the connection
+   * @throws IllegalArgumentException if {@code endpoint} is not one of the connection's endpoints
    */
   Calls at(Endpoint endpoint);
 
   /**
-   * As {@link #at(Endpoint)}, for one of the members behind an endpoint. A balancer of requests
-   * chooses the member itself, so calls to it are retried as usual.
+   * Like {@link #at(Endpoint)}, but selects one of the members behind an endpoint. If that endpoint
+   * is an L7 (gRPC) load balancer, which chooses the member itself, this method has no effect, and
+   * calls are routed and retried as usual.
    */
   default Calls at(MemberKey member) {
     return at(member.endpoint());
   }
 
-  /** Returns calls that go only to this member, behind any endpoint, and wait for it. */
+  /**
+   * Returns a copy whose calls go only to the member with this ID, whichever endpoint leads to it.
+   * If the member is not connected, calls wait for it.
+   */
   Calls at(MemberId member);
 
-  /** Returns calls whose streams avoid {@code members} while another one is connected. */
+  /**
+   * Returns a copy whose streams avoid {@code members} as long as any other member is connected.
+   */
   Calls avoiding(Set<MemberKey> members);
 
-  /** As {@link #avoiding}, for all members but this one. */
+  /**
+   * Returns a copy whose streams prefer {@code member}, by {@linkplain #avoiding avoiding} all
+   * other members.
+   */
   default Calls preferring(MemberKey member) {
     return this;
   }
 
-  /** Returns the leader, if that is connected and the policy prefers it. */
+  /**
+   * Returns the etcd leader, if it is connected and the pick policy prefers it over other members
+   * for writes. Otherwise returns empty.
+   */
   Optional<MemberKey> leader();
 
-  /** Returns the connected member with this ID. */
+  /** Returns the connected member with this ID, or empty if there is none. */
   default Optional<MemberKey> memberWithId(long memberId) {
     return Optional.empty();
   }
@@ -119,8 +141,9 @@ public interface Calls {
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result);
 
   /**
-   * Starts an operation that observers see as one call, whatever it sends with the calls that
-   * {@code steps} is given. A single {@link #call} does not need this.
+   * Starts an operation that may consist of several calls, and reports it to the observers as a
+   * single call. The function {@code steps} must send its requests through the {@code Calls} that
+   * it is given. An operation that consists of a single {@link #call} does not need this method.
    */
   default <T extends @Nullable Object> CompletableFuture<T> observe(
       String operation, Function<Calls, CompletableFuture<T>> steps) {
@@ -130,78 +153,87 @@ public interface Calls {
         : steps.apply(this);
   }
 
-  /** Like {@link #observe}, for an operation that runs on this thread. */
+  /** Like {@link #observe}, but for a blocking operation that runs on the calling thread. */
   default <T> T observeBlocking(String operation, Function<Calls, T> steps) {
     ObservedCall call = startObserved(operation);
     return call.endAfter(() -> steps.apply(stepsOf(call)));
   }
 
   /**
-   * Notifies the observers of the start of a call. Returns {@link ObservedCall#NONE} if there are
-   * none, or if these calls are the steps of another call.
+   * Notifies the observers that a call is starting. Returns {@link ObservedCall#NONE} if there are
+   * no observers, or if this instance already sends the steps of another observed call.
    */
   default ObservedCall startObserved(String operation) {
     return ObservedCall.NONE;
   }
 
-  /** Returns calls that observers see as steps of {@code call}; these calls if it is not open. */
+  /**
+   * Returns a copy whose calls are reported to the observers as steps of {@code call}. Returns this
+   * instance if {@code call} has no observers or has ended.
+   */
   default Calls stepsOf(ObservedCall call) {
     return call.isOpen() ? with(settings().with(call::addTo)) : this;
   }
 
-  /** Returns the call of which these calls are steps, or {@link ObservedCall#NONE}. */
+  /** Returns the observed call whose steps this instance sends, or {@link ObservedCall#NONE}. */
   default ObservedCall parent() {
     return ObservedCall.of(settings());
   }
 
   /**
-   * Opens a stream to the next endpoint, or to the one given to {@link #at(Endpoint)}. It does not
-   * request messages yet. It has no deadline, and waits for a connected endpoint until it is
-   * cancelled.
+   * Opens a stream to a member that the balancer picks, or to the endpoint given to {@link
+   * #at(Endpoint)}. The stream delivers no messages until {@link RpcStream#request} is called. It
+   * has no deadline: if no endpoint is connected, the stream waits for one until it is cancelled.
    *
    * @param executor calls the listener; must run its tasks one at a time and in order
    */
   <Q, R> RpcStream<Q> open(Rpc<Q, R> rpc, Executor executor, StreamListener<R> listener);
 
   /**
-   * Returns the connection's only instance of {@code type}, and creates it with {@code make} if
-   * necessary. If it is {@link AutoCloseable}, it is closed with the connection.
+   * Returns the single instance of {@code type} that all clients of the connection share, and
+   * creates it with {@code make} on first use. If the instance is {@link AutoCloseable}, it is
+   * closed with the connection.
    */
   <S> S shared(Class<S> type, Supplier<S> make);
 
   /**
-   * Returns how many times a call or stream may request a new token after a refusal; 0 if the
-   * connection cannot get another one.
+   * Returns how many times a call or stream may request a new authentication token after etcd has
+   * rejected the token. Returns 0 if the connection has no way to get another token.
    */
   default int maxTokenRenewals() {
     return TokenRefusal.MAX_TOKEN_RENEWALS;
   }
 
   /**
-   * Returns whether the tokens come from logins with a password that etcd has not refused. A
-   * refused token is then no sign of wrong credentials: a restart is enough for that.
+   * Returns whether the connection gets its tokens by logging in with a password, and etcd has not
+   * rejected that password. In that case, a rejected token does not mean that the credentials are
+   * wrong, because an etcd restart is enough to invalidate a token.
    */
   default boolean hasAcceptedPassword() {
     return false;
   }
 
   /**
-   * Returns the size of a response that the connection accepts, and of which several fit into
-   * memory.
+   * Returns the largest response size, in bytes, that a caller should aim for. The connection
+   * accepts responses of this size, and several of them fit into memory at the same time.
    */
   default int affordableResponseBytes() {
     return Integer.MAX_VALUE;
   }
 
   /**
-   * Returns false if a member may crash when a transaction that only reads is cancelled, or if none
-   * was reached yet.
+   * Returns whether it is safe to send read-only transactions. Returns false if a member has
+   * reported an etcd version that such a transaction can crash (3.5.0 to 3.5.6), for example when
+   * the transaction is cancelled. Also returns false until the first member has been reached.
    */
   default boolean areReadTxnsSafe() {
     return true;
   }
 
-  /** Returns the alarms that the members have last reported to the balancer. */
+  /**
+   * Returns the alarms that the members have most recently reported to the connection. Sends no
+   * request.
+   */
   default List<AlarmMember> knownAlarms() {
     return List.of();
   }
@@ -212,9 +244,10 @@ public interface Calls {
   }
 
   /**
-   * Begins an operation of several calls, for which a graceful close waits as for one.
+   * Registers an operation that consists of several calls, so that a graceful close of the
+   * connection waits for the whole operation, as it does for a single call.
    *
-   * @return to be run once, at the end of the operation
+   * @return the action that the caller must run exactly once, when the operation has finished
    * @throws EtcdException if the connection accepts no more calls
    */
   default Runnable begin(String operation) {
@@ -222,30 +255,38 @@ public interface Calls {
   }
 
   /**
-   * Returns calls for the steps of an operation that has begun. They are accepted until the
-   * connection is closed, and complete on I/O threads.
+   * Returns a copy for the remaining steps of an operation that has already begun. The connection
+   * still accepts these calls while it is closing, until it is fully closed. Their futures complete
+   * on I/O threads.
    */
   default Calls followUp() {
     return this;
   }
 
-  /** Returns the detector that sees the responses of all calls over this connection. */
+  /** Returns the connection's restore detector, which sees the responses of all its calls. */
   RestoreDetector history();
 
-  /** Reports that something has ended by itself, and that the application has no handler. */
+  /**
+   * Reports that a watch, cache, lease, lock or campaign has ended without being closed, and that
+   * the application has no handler for that. The connection logs {@code warning} and publishes a
+   * connection event, unless the connection is itself being closed.
+   *
+   * @param kind what has ended, such as {@code "watch"}
+   */
   default void reportUnhandledEnd(String kind, Code code, String warning) {
     ConnectionLog.get().warn(warning);
   }
 
-  /** Has a value counted that cannot be decoded. */
+  /** Reports that a codec could not decode a stored value, so that metrics can count it. */
   default void reportUndecodable() {}
 
   /** Returns the connection's clock, timers, random numbers and threads. */
   Scheduler scheduler();
 
   /**
-   * Returns the executor for listeners, whose tasks may block: by default, the application's
-   * executor. It never rejects a task, and never runs one on the submitting thread.
+   * Returns the executor on which listeners are called, which by default is the application's
+   * executor. Its tasks may block. It never rejects a task, and never runs a task on the submitting
+   * thread.
    */
   Executor executor();
 
@@ -253,32 +294,44 @@ public interface Calls {
   Executor completion();
 
   /**
-   * Returns the exception for an {@code operation} that has waited for {@code waited} while no
-   * endpoint could be reached, with the reason for each endpoint, or while logins were refused.
-   * Returns empty if neither is the case.
+   * Returns the exception for an {@code operation} that has timed out after {@code waited}, if the
+   * cause is one of the following. Otherwise returns empty.
+   *
+   * <ul>
+   *   <li>No endpoint can be reached. The exception gives the reason for each endpoint.
+   *   <li>etcd has rejected the client's login.
+   * </ul>
    */
   default Optional<EtcdException> outage(String operation, Duration waited) {
     return Optional.empty();
   }
 
-  /** See {@code Connection.outageReason}. */
+  /** Returns why calls cannot succeed at present, if known. See {@code Connection.outageReason}. */
   default Optional<String> outageReason() {
     return Optional.empty();
   }
 
-  /** Returns whether members are connected, and all have lately said that they see no leader. */
+  /**
+   * Returns whether at least one member is connected, and all connected members have recently
+   * reported that they have no leader.
+   */
   default boolean isLeaderless() {
     return false;
   }
 
-  /** Returns the description of a timeout, followed by the outage or else the failure behind it. */
+  /**
+   * Returns the timeout message {@code timeout}, followed by its likely cause. The cause is the
+   * {@linkplain #outageReason outage reason} if there is one, and otherwise the reason of {@code
+   * lastFailure}, if that is an {@link EtcdException}.
+   */
   default String withReason(String timeout, @Nullable Throwable lastFailure) {
     String last = lastFailure instanceof EtcdException known ? ": " + known.reason() : "";
     return timeout + outageReason().map(reason -> ": " + reason).orElse(last);
   }
 
   /**
-   * Returns the exception for a wait that has timed out, {@linkplain #withReason with its reason}.
+   * Returns the exception for a wait that has timed out. Its message includes {@linkplain
+   * #withReason the likely cause}.
    */
   default EtcdException timedOut(
       String operation, WriteOutcome outcome, String timeout, @Nullable Throwable lastFailure) {
@@ -286,7 +339,10 @@ public interface Calls {
     return EtcdException.of(Code.DEADLINE_EXCEEDED, outcome, operation, detail, lastFailure);
   }
 
-  /** Returns whether a caller that waits for a stream gains nothing by opening another one. */
+  /**
+   * Returns whether opening another stream cannot fix this stream failure, so that a caller that is
+   * waiting for the stream should get the failure instead of a retry.
+   */
   default boolean isFinal(EtcdException failure) {
     Code code = failure.code();
     return failure instanceof MisconfigurationException

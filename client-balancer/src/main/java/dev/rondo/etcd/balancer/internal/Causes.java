@@ -4,11 +4,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks into the causes of failures. */
+/** Searches the cause chain of an exception. */
 public final class Causes {
   private Causes() {}
 
-  /** Returns those of {@code failure} and its causes that have this type, the outermost first. */
+  /**
+   * Returns all exceptions of the given type in the cause chain of {@code failure}, including
+   * {@code failure} itself. The outermost exception comes first.
+   */
   public static <T extends Throwable> Stream<T> ofType(Class<T> type, @Nullable Throwable failure) {
     return Stream.ofNullable(failure)
         .flatMap(first -> Stream.iterate(first, Objects::nonNull, Throwable::getCause))

@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the logger for everything that users should know about a connection, whichever class
- * logs it.
+ * Provides the logger for all messages that users should see about a connection. The messages come
+ * from many internal classes, but share this one logger name.
  */
 public final class ConnectionLog {
   private ConnectionLog() {}

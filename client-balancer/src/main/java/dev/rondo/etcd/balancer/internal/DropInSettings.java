@@ -8,16 +8,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a connection that takes the place of a plain gRPC client, on which no call may fail
- * that would have succeeded there. Such a connection also waits for host names that do not exist
- * yet, and accepts another cluster as soon as no member of the previous one is connected.
+ * Settings for a connection that acts as a drop-in replacement for an ordinary gRPC client. The
+ * jetcd bridge uses them. The goal is that no call fails if it would have succeeded with the
+ * ordinary client. For the same reason, a drop-in connection waits for host names that do not exist
+ * yet, and accepts a different cluster as soon as no member of the previous cluster is connected.
  *
- * @param patience how long a silent member is waited for: by drop-in calls that were sent to it and
- *     cannot be retried, and before it counts as unreachable
- * @param keepWarm how often an unused connection is probed, if that is more often than usual
- * @param authority that of all requests; null for that of each endpoint
- * @param retryLimit returns the limit for one call. That gets the code of each failure that a plain
- *     client would have had as well, and says whether a retry may follow.
+ * @param patience how long the client waits for an unresponsive member. This timeout applies to
+ *     drop-in calls that were sent to the member and cannot be retried. It also determines when the
+ *     member counts as unreachable.
+ * @param keepWarm the interval at which an idle TCP connection is probed. It applies only if it is
+ *     shorter than the usual interval.
+ * @param authority the HTTP/2 authority for all requests, or null to use each endpoint's own
+ *     authority
+ * @param retryLimit creates the retry limit for one call. The limit is a predicate that receives
+ *     the code of each failure that an ordinary client would also have seen, and returns whether
+ *     the call may be retried.
  */
 public record DropInSettings(
     Duration patience,

@@ -7,19 +7,25 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 
-/** Takes the place of this machine's clock, threads and sockets, for a simulation. */
+/** Replaces the real clock, threads and sockets, so that the client can run in a simulation. */
 public interface Environment {
-  /** Returns the scheduler for a new connection, which closes it. */
+  /** Returns the scheduler for a new connection. The connection closes the scheduler. */
   Scheduler newScheduler();
 
-  /** Returns a builder for a transport other than Netty, such as gRPC's in-process one. */
+  /**
+   * Returns a channel builder for a transport other than Netty, such as gRPC's in-process
+   * transport.
+   */
   ManagedChannelBuilder<?> newChannel(String target);
 
-  /** Returns at least one address of an endpoint, as DNS would. */
+  /** Resolves an endpoint to one or more addresses, in place of a DNS lookup. */
   default List<SocketAddress> lookUp(Endpoint endpoint) {
     return List.of(InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port()));
   }
 
-  /** Returns the address on that transport for the next attempt to connect to one of those. */
+  /**
+   * Translates an address from {@link #lookUp} into the address that the transport of {@link
+   * #newChannel} should use for the next connection attempt.
+   */
   SocketAddress dial(InetSocketAddress address);
 }

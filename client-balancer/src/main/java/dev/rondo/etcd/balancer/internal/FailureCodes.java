@@ -5,17 +5,21 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** Inspects and converts the failure that a future passes to its stages. */
+/** Helper methods that inspect and convert the exception with which a call has failed. */
 public final class FailureCodes {
   private FailureCodes() {}
 
-  /** Returns whether the failure itself, not its cause, is an exception with this code. */
+  /**
+   * Returns whether {@code failure} is an {@link EtcdException} with this code. Its causes are not
+   * examined.
+   */
   public static boolean hasCode(@Nullable Throwable failure, Code code) {
     return failure instanceof EtcdException known && known.code() == code;
   }
 
   /**
-   * Returns a failure with an unknown outcome, because an earlier attempt may have been applied.
+   * Returns an exception with the code of {@code last} but an unknown outcome. Use this method when
+   * the last attempt has failed, but etcd may have applied an earlier attempt.
    *
    * @param lead the first words of the reason, such as "failed, but "; may be empty
    */

@@ -7,13 +7,18 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 
-/** Handles what editors and shells add to a text when they save it. */
+/**
+ * Handles the byte order marks and trailing line breaks that editors and shells add when they save
+ * a text file, such as a password file.
+ */
 public final class FileText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   private FileText() {}
 
-  /** Returns UTF-16 if {@code content} starts with its byte order mark, and otherwise UTF-8. */
+  /**
+   * Returns UTF-16 if {@code content} starts with a UTF-16 byte order mark, and otherwise UTF-8.
+   */
   public static Charset charset(byte[] content) {
     if (content.length < Character.BYTES) {
       return UTF_8;
@@ -24,8 +29,8 @@ public final class FileText {
   }
 
   /**
-   * Returns a copy without a byte order mark before the text and line ends after it. Spaces stay,
-   * because they may be part of a password.
+   * Returns a copy of {@code text} without a leading byte order mark and without trailing line
+   * breaks. Spaces are kept, because they may be part of a password.
    */
   public static char[] trim(CharBuffer text) {
     int start = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? 1 : 0;
@@ -43,7 +48,10 @@ public final class FileText {
     return new String(trim(CharBuffer.wrap(text)));
   }
 
-  /** Returns the text without white space around it and a byte order mark before it. */
+  /**
+   * Returns {@code text} without a leading byte order mark and without leading or trailing white
+   * space.
+   */
   public static String strip(String text) {
     return trim(text).strip();
   }

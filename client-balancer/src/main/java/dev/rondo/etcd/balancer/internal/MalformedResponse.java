@@ -4,11 +4,17 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 
-/** Creates the exception for a response that contradicts its request or itself. */
+/**
+ * Creates the exception for a response that does not match its request or is inconsistent in
+ * itself.
+ */
 public final class MalformedResponse {
   private MalformedResponse() {}
 
-  /** Returns the failure of {@code operation}, with {@code detail} as its message. */
+  /**
+   * Returns a {@code MALFORMED_RESPONSE} exception for {@code operation}, with an unknown outcome
+   * and {@code detail} as its reason.
+   */
   public static EtcdException exception(String operation, String detail) {
     return EtcdException.of(
         Code.MALFORMED_RESPONSE,

@@ -9,10 +9,13 @@ public final class MemberChanges {
   private MemberChanges() {}
 
   /**
-   * Changes the members after a linearizable read. Before 3.6, etcd responds to a change a moment
-   * before its leader accepts the next one, and drops that without a response. A read waits for
-   * this moment, even if the user lacks the permission for it. So its result does not matter, and
-   * it gets a quarter of the time.
+   * Sends a membership change, preceded by a linearizable read that works around an etcd bug.
+   *
+   * <p>Before 3.6, etcd responds to a membership change slightly before the leader is ready to
+   * accept the next change. A change that arrives in that gap is dropped without a response. A
+   * linearizable read does not return until the gap is over, even if etcd then denies the user
+   * permission for the read. The result of the read is therefore ignored. The read may take up to a
+   * quarter of the call's timeout.
    */
   public static <Q, R, T> CompletableFuture<T> call(
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {

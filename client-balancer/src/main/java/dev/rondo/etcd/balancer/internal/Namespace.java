@@ -7,16 +7,16 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.internal.KeyText;
 
 /**
- * A view of the keys with a prefix. Clients use names, which are the keys without that prefix.
- * Immutable.
+ * A view of all keys under a prefix. A namespaced client works with <em>names</em>, which are the
+ * keys without that prefix. Immutable.
  *
- * <p>Prefixes are added to requests, and removed from responses. Ranges never leave the namespace:
- * the prefix is added to both bounds, and an open-ended range ends with the last key that has the
- * prefix. The key that equals the prefix does not belong to the namespace, because its name would
- * be empty.
+ * <p>The prefix is added to the keys in requests, and removed from the keys in responses. A range
+ * never extends beyond the namespace: the prefix is added to both bounds, and an open-ended range
+ * stops after the last key under the prefix. The key that equals the prefix does not belong to the
+ * namespace, because its name would be empty.
  */
 public final class Namespace {
-  /** All keys, without a prefix. */
+  /** The namespace with an empty prefix, which contains all keys. */
   public static final Namespace ROOT = new Namespace(Bytes.EMPTY);
 
   private final Bytes prefix;
@@ -28,7 +28,8 @@ public final class Namespace {
   }
 
   /**
-   * Returns the namespace of the names in this one that begin with {@code further}.
+   * Returns a namespace inside this one, whose prefix is this namespace's prefix followed by {@code
+   * further}.
    *
    * @throws IllegalArgumentException if {@code further} is empty
    */
@@ -58,9 +59,11 @@ public final class Namespace {
   }
 
   /**
-   * Returns whether a range of names may include keys of a namespace with a longer prefix, as all
-   * names of {@code tenant-7} include the keys of {@code tenant-70}. A separator prevents that, at
-   * the end of the prefix or at the start of all names.
+   * Returns whether a range of names may accidentally include keys of another namespace whose
+   * prefix starts with this namespace's prefix. For example, the range of all names in {@code
+   * tenant-7} includes the keys of {@code tenant-70}. This cannot happen if the prefix ends with a
+   * separator, or if all names in the range start with a separator. A separator is any character
+   * other than a letter or digit.
    */
   public boolean mayIncludeNeighbours(KeyRange names) {
     return !isRoot()
@@ -91,11 +94,11 @@ public final class Namespace {
   }
 
   /**
-   * Returns the name of {@code key} in this namespace.
+   * Returns the name of {@code key} in this namespace, for a key that has arrived in a response.
    *
    * @param operation the name of the operation, for the exception
-   * @throws EtcdException if the key does not belong to this namespace, so that no request can have
-   *     asked for it
+   * @throws EtcdException if the key does not belong to this namespace. No request can have asked
+   *     for such a key, so the response is malformed.
    */
   public Bytes removePrefix(Bytes key, String operation) {
     if (isRoot()) {
@@ -109,8 +112,8 @@ public final class Namespace {
   }
 
   /**
-   * Replaces the key with its name in this namespace. Fails like {@link #removePrefix(Bytes,
-   * String)}.
+   * Returns {@code kv} with the prefix removed from its key. Throws in the same case as {@link
+   * #removePrefix(Bytes, String)}.
    */
   public KeyValue removePrefix(KeyValue kv, String operation) {
     return isRoot()

@@ -18,32 +18,41 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that the caller of an operation holds. It ends in one of three ways:
+ * The future that an asynchronous operation returns to its caller. Unlike a plain {@link
+ * CompletableFuture}, it stops the underlying work if the caller gives up. In this class, the
+ * <em>owner</em> is the code that carries out the operation, and a <em>step</em> is one of the
+ * calls that the operation consists of.
+ *
+ * <p>The future completes in one of three ways:
  *
  * <ul>
- *   <li>Its owner calls {@link #end}, when the work is done or {@linkplain #startDeadline time is
- *       up}.
- *   <li>The caller cancels or completes it, as {@code orTimeout} does. Then the {@linkplain #step
- *       step in flight} is cancelled, and {@linkplain #onAbandoned what the caller will not get} is
- *       released.
- *   <li>A blocked caller stops waiting. That cancels it as well, and {@link #abandoned} says what
- *       may have happened.
+ *   <li>The owner calls {@link #end}, because the work is done or {@linkplain #startDeadline the
+ *       deadline has passed}.
+ *   <li>The caller cancels or completes the future, for example through {@code orTimeout}. The
+ *       {@linkplain #step step in flight} is then cancelled, and the {@linkplain #onAbandoned
+ *       cleanup action} releases any result that the caller will not receive.
+ *   <li>A caller that is blocked on the future stops waiting. This also cancels the future, and
+ *       {@link #abandoned} returns an exception that says whether the request may have been
+ *       applied.
  * </ul>
  *
- * <p>{@link Operations} makes one of two calls, and {@link SharedDeadline} gives several calls one
- * timeout. Subclasses add what else must be stopped, and what they know of the outcome.
+ * <p>{@link Operations} chains two calls into one such future, and {@link SharedDeadline} gives
+ * several calls a common timeout. A subclass overrides {@link #stopWork} if it has more work to
+ * stop, and {@link #abandonment} if it knows more about the outcome.
  */
 public class OperationFuture<T extends @Nullable Object> extends CompletableFuture<T>
     implements Blocking.Awaited {
   private final String operation;
   private final WriteOutcome outcome;
-  private final @Nullable Scheduler scheduler; // null if only the steps have one
+  private final @Nullable Scheduler scheduler; // null to use the current step's scheduler
   private final Executor completion;
   private volatile @Nullable Future<?> step;
   private volatile @Nullable Runnable onAbandoned;
   private volatile @Nullable Timer deadline;
 
-  // The owner may end this future before it is observed. Whoever writes second reports the end.
+  // The owner may call end() before this field is set. So both sides write their own field
+  // (observed or ownersEnd) and then read the other, and whichever comes second notifies the
+  // observers.
   private volatile @Nullable ObservedCall observed;
   private final AtomicReference<@Nullable OwnersEnd> ownersEnd = new AtomicReference<>();
 
@@ -54,10 +63,13 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
   /**
    * Creates a future.
    *
-   * @param operation the name of the operation, for the exception if the caller stops waiting
-   * @param outcome the outcome in that exception, unless a step knows it
-   * @param scheduler on whose clock a blocked caller waits; null for that of the step in flight
-   * @param completion completes the future
+   * @param operation the name of the operation, for the exception that a caller gets if it stops
+   *     waiting
+   * @param outcome the write outcome to report in that exception, unless the step in flight
+   *     provides the exception
+   * @param scheduler the scheduler whose clock times the wait of a blocked caller; null to use the
+   *     scheduler of the step in flight
+   * @param completion the executor on which the future is completed
    */
   public OperationFuture(
       String operation, WriteOutcome outcome, @Nullable Scheduler scheduler, Executor completion) {
@@ -67,7 +79,10 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
     this.completion = completion;
   }
 
-  /** Starts an operation, and ends {@code call} with it, before the future's callbacks run. */
+  /**
+   * Starts an operation with {@code start}, and returns its future. When the operation finishes,
+   * its result is reported to the observers of {@code call}, before the future's callbacks run.
+   */
   public static <T extends @Nullable Object> CompletableFuture<T> observed(
       ObservedCall call, Supplier<CompletableFuture<T>> start) {
     CompletableFuture<T> future;
@@ -117,39 +132,51 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
     return operation;
   }
 
-  /** Makes {@code next} the step in flight, and returns it. Cancels it if this future has ended. */
+  /**
+   * Records {@code next} as the step in flight, and returns it. If this future is already done,
+   * {@code next} is cancelled.
+   */
   public final <F extends Future<?>> F step(F next) {
     step = next;
-    if (isDone()) { // perhaps concurrently, before the caller could see this step
+    if (isDone()) { // a concurrent cancel() may have missed this step
       next.cancel(false);
     }
     return next;
   }
 
   /**
-   * Sets what runs if the caller gives up, by ending this future in any way or by an interrupt. It
-   * may run twice. To be called before the caller gets this future.
+   * Sets the cleanup action that runs if the caller gives up, which means that the caller cancels
+   * or completes this future, or is interrupted while waiting for it. The action may run twice.
+   * Call this method before handing the future to the caller.
    */
   public final void onAbandoned(Runnable action) {
     onAbandoned = action;
   }
 
-  /** Runs {@code timedOut} unless {@link #end} is called in time. To be called by a task. */
+  /**
+   * Runs {@code timedOut} after {@code timeout}, unless {@link #end} is called first. Must be
+   * called from a task of {@code tasks}.
+   */
   public final void startDeadline(TaskLoop tasks, Duration timeout, Runnable timedOut) {
     deadline = tasks.after(timeout, timedOut);
   }
 
-  /** Stops the deadline of a caller that no longer waits. */
+  /**
+   * Cancels the timer that {@link #startDeadline} has set, for when the caller has stopped waiting.
+   */
   public final void stopDeadline() {
     Timer.stop(deadline);
   }
 
-  /** Ends this future, with {@code failure} unless that is null. Only the first end counts. */
+  /**
+   * Completes this future on behalf of its owner: with {@code failure} if that is not null, and
+   * otherwise with {@code result}. Only the first call has an effect.
+   */
   public final void end(@Nullable T result, @Nullable Throwable failure) {
     stopDeadline();
     OwnersEnd end = failure == null ? OwnersEnd.SUCCESS : new OwnersEnd(failure);
     if (!ownersEnd.compareAndSet(null, end)) {
-      return; // or it could overtake the first one, which the observers have got
+      return; // must not overtake the first result, which the observers have already seen
     }
     reportOwnersEnd();
     completion.execute(
@@ -162,7 +189,10 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
         });
   }
 
-  /** Fails this future and stops its work, unless it has ended when its executor gets to it. */
+  /**
+   * Fails this future and stops its work. This happens on the completion executor, and has no
+   * effect if the operation has ended by the time that the executor runs it.
+   */
   public final void abort(Supplier<EtcdException> reason) {
     completion.execute(
         () -> {
@@ -212,7 +242,10 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
     return isEndedByCaller;
   }
 
-  /** Cancels the step in flight, because the caller has ended this future. May be called twice. */
+  /**
+   * Cancels the step in flight, because the caller has cancelled or completed this future. May be
+   * called twice.
+   */
   protected void stopWork() {
     Future<?> current = step;
     if (current != null) {
@@ -229,7 +262,7 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
 
   @Override
   public final EtcdException abandoned(Code code, String detail, Throwable cause) {
-    if (!isCompletedExceptionally()) { // the result has arrived in the meantime
+    if (!isCompletedExceptionally()) { // a result has just arrived, but the caller will not get it
       release();
     }
     return abandonment(code, detail, cause);

@@ -8,13 +8,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Continues after a call. Unlike the stages of {@link CompletableFuture}, the results are {@link
- * OperationFuture}s, which cancel the call in flight if the caller cancels or completes them. Each
- * method takes the name of the operation, for the exception if the caller is interrupted.
+ * Chains a second call or a conversion to an asynchronous call. The stages of a plain {@link
+ * CompletableFuture} do not pass a cancellation on to the call. These methods instead return an
+ * {@link OperationFuture}, which cancels the call in flight if the caller cancels or completes it.
+ *
+ * <p>Each method takes the name of the operation, which appears in the exception if the caller is
+ * interrupted.
  */
 public final class Operations {
   /**
-   * Starts the second call after the end of the first one. Exactly one of the arguments is null.
+   * Starts the second call once the first call has finished. It receives either the first call's
+   * result or its failure, and the other argument is null.
    */
   @FunctionalInterface
   public interface NextCall<S, T> {
@@ -55,8 +59,8 @@ public final class Operations {
   }
 
   /**
-   * Starts the second call when the first one has succeeded. If the first one fails, so does the
-   * result.
+   * Starts the second call when the first call has succeeded. If the first call fails, the returned
+   * future fails with the same exception.
    */
   public static <S, T> OperationFuture<T> thenCall(
       String operation, CompletableFuture<S> first, Function<S, CompletableFuture<T>> second) {
@@ -81,9 +85,10 @@ public final class Operations {
   }
 
   /**
-   * Converts the result of a successful call to something that must be closed.
+   * Converts the result of a successful call into a resource that must be closed.
    *
-   * @param close is called if the call has succeeded, but the caller has given up
+   * @param close closes the resource if the call has succeeded but the caller has given up, so that
+   *     the resource does not leak
    */
   public static <S, T> CompletableFuture<T> open(
       String operation, CompletableFuture<S> call, Function<S, T> open, Consumer<T> close) {

@@ -6,16 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.Arrays;
 
-/** Passwords on their way to the wire. */
+/** Encodes passwords for requests without leaving extra copies of them in memory. */
 public final class Passwords {
-  private static final int LONGEST_LETTER = 3; // bytes for each char
+  private static final int LONGEST_LETTER = 3; // most UTF-8 bytes for one char
 
   private Passwords() {}
 
   /**
-   * Returns the password in UTF-8, of which there is no other copy.
+   * Returns the password encoded as UTF-8. The returned array is the only copy of the encoded
+   * bytes, so the caller can erase them.
    *
-   * @throws IllegalArgumentException if it is empty, or no text
+   * @throws IllegalArgumentException if the password is empty or contains an unpaired surrogate
    */
   public static byte[] encoded(char[] password) {
     if (password.length == 0) {

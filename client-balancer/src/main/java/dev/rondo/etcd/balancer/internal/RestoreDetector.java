@@ -7,23 +7,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Detects that the store behind a connection was replaced: by a restore from a backup, or because
- * the endpoints now belong to another cluster. Safe for use by many threads.
+ * Detects that the etcd store behind a connection has been replaced, either by a restore from a
+ * backup or because the endpoints now lead to another cluster. Thread-safe.
  *
- * <p>Revisions and raft terms never decrease in a cluster. If a quorum responds with a lower value
- * than was known before the request, its store is an older one. So the headers of all responses are
- * checked.
+ * <p>The detector checks the header of every response. A different cluster ID means another
+ * cluster. Within one cluster, revisions and Raft terms never decrease. So if a response that a
+ * quorum has confirmed has a lower revision or term than the client knew before it sent the
+ * request, the store has been replaced by an older one. See {@code docs/decisions/restore.md}.
  */
 public final class RestoreDetector {
   /**
    * The latest known state of a store.
    *
    * @param epoch how many times the store has been replaced
-   * @param clusterId the cluster of the store; 0 before the first response
+   * @param clusterId the ID of the store's cluster; 0 before the first response
    * @param revision the highest revision in any response
-   * @param term the highest raft term that two consecutive responses of a quorum have confirmed
-   * @param newTerm the highest raft term in a single response. The member may have started an
-   *     election on its own, and the cluster may never reach that term.
+   * @param term the highest Raft term that two consecutive quorum-confirmed responses have shown
+   * @param newTerm the highest Raft term in any single quorum-confirmed response. This term is not
+   *     trusted yet, because the member may have started an election on its own, for a term that
+   *     the cluster never reaches.
    */
   public record StorePosition(int epoch, long clusterId, long revision, long term, long newTerm) {}
 
@@ -37,20 +39,21 @@ public final class RestoreDetector {
   }
 
   /**
-   * Adds a listener that is called when the store was replaced. It may be called on any thread, and
-   * must not block.
+   * Adds a listener that is called each time the store is found to have been replaced. The listener
+   * may be called on any thread, and must not block.
    */
   public void onReplaced(Runnable listener) {
     listeners.add(listener);
   }
 
   /**
-   * Checks the header of a response. Costs one volatile read unless the response changes the known
-   * state.
+   * Checks the header of a response, and notifies the listeners if it shows that the store has been
+   * replaced. This costs only one volatile read unless the response changes the known state.
    *
    * @param begun the value of {@link #latest} when the call started
-   * @param isOfQuorum whether a quorum has confirmed the response. A single member may lag behind,
-   *     or be in a term that the cluster never reaches.
+   * @param isOfQuorum whether a quorum has confirmed the response. Otherwise a low revision or term
+   *     proves nothing, because a single member may be lagging, or be in a term that the cluster
+   *     never reaches.
    */
   public void observe(StorePosition begun, ResponseHeader header, boolean isOfQuorum) {
     if (header.getClusterId() == 0) {
@@ -80,7 +83,7 @@ public final class RestoreDetector {
     if (isOther || isOlder) {
       return new StorePosition(now.epoch() + 1, clusterId, revision, 0, newTerm);
     }
-    long term = newTerm >= begun.newTerm() ? begun.newTerm() : 0; // confirmed by this response
+    long term = newTerm >= begun.newTerm() ? begun.newTerm() : 0; // seen twice, so trusted
     return revision > now.revision() || term > now.term() || newTerm > now.newTerm()
         ? new StorePosition(
             now.epoch(),

@@ -9,17 +9,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One of etcd's RPCs, and what the client must know to route and retry it. {@link Rpcs} lists them.
+ * Describes one of etcd's RPCs, with everything that the client needs to know to route and retry
+ * it. {@link Rpcs} contains the instances.
  *
- * @param operation its name in messages, such as {@code put}
+ * @param operation the name of the operation in error messages, such as {@code put}
  * @param method the gRPC method
- * @param header returns the header of a response
- * @param kind whether it may be retried
- * @param inWireClass returns a request in its class of {@code client-wire}, in which it is examined
- *     after a failure
- * @param maxResponseBytes limits a response further than the connection does
- * @param <Q> request
- * @param <R> response
+ * @param header extracts the header from a response
+ * @param kind whether the RPC may be retried
+ * @param inWireClass converts a request to the corresponding message class of {@code client-wire}.
+ *     After a failure, the client examines the request in that form to interpret the error.
+ * @param maxResponseBytes a limit on the response size for this RPC, which applies if it is lower
+ *     than the connection's limit
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 public record Rpc<Q, R>(
     String operation,
@@ -39,32 +41,39 @@ public record Rpc<Q, R>(
     /** Changes something, but applying it twice has the same effect as applying it once. */
     REPEATABLE,
     /**
-     * Like {@link #REPEATABLE}, but the member may not respond to other requests until it is done.
+     * Like {@link #REPEATABLE}, but the member may not respond to other requests while it processes
+     * this one. Defragmentation is such a request.
      */
     BLOCKING,
     /**
-     * Like {@link #REPEATABLE}, but any voter serves it, and spends much processor time on it even
-     * if the client has given up. So it waits seconds at a member that may only be busy, is not
-     * retried after a timeout, and is never taken for lost.
+     * An authentication request. It is safe to repeat like {@link #REPEATABLE}, but expensive: the
+     * member, which can be any voting member, spends a lot of CPU time on hashing the password,
+     * even if the client has given up. So the client waits several seconds for a member that may
+     * only be busy, and does not retry the request after a timeout. A slow response alone does not
+     * make the client treat the request as lost, but a change of the leader can.
      */
     LOGIN,
     /**
-     * Changes something, and is retried only if it was certainly not applied, or if the caller
-     * allows it.
+     * Changes something, and must not be applied twice. The request is retried only if it was
+     * certainly not applied, or if the caller has declared it idempotent.
      */
     WRITE
   }
 
-  /** How etcd serves an RPC. */
+  /** Properties that describe how etcd serves an RPC. */
   public enum Trait {
     /**
-     * A member without a leader must refuse it immediately (metadata {@code hasleader}). Without
-     * this trait, a member serves it alone.
+     * The RPC needs a leader. The client sends the {@code hasleader} metadata, so that a member
+     * without a leader rejects the request immediately. An RPC without this trait is served by one
+     * member on its own.
      */
     LEADER,
-    /** Despite {@link #LEADER}, the member answers it alone, so it is no sign of a quorum. */
+    /**
+     * Although the RPC has the trait {@link #LEADER}, the member answers without consulting the
+     * other members. A response therefore does not prove that the member has a quorum.
+     */
     WITHOUT_QUORUM,
-    /** Learners serve it as well. */
+    /** Learners (non-voting members) can serve the RPC too. */
     LEARNERS,
     /**
      * A quorum has confirmed the revision in the response header. Only the KV service guarantees
@@ -72,13 +81,14 @@ public record Rpc<Q, R>(
      */
     CONFIRMED_REVISION,
     /**
-     * It puts or deletes keys, which is quick. Other changes, such as a compaction, may take long
-     * while their member serves reads.
+     * The RPC puts or deletes keys, which is normally fast. Other changes, such as a compaction,
+     * may take a long time on a member that is healthy and keeps serving reads.
      */
     WRITES_KEYS,
     /**
-     * It may be sent again while an earlier attempt is still on its way. etcd may refuse the retry
-     * of other requests, such as a grant, if the first attempt was applied.
+     * The request may be sent again while an earlier attempt is still in flight. For other
+     * requests, such as a lease grant, this is avoided because etcd may reject the retry if the
+     * first attempt has been applied.
      */
     OVERLAPPING_ATTEMPTS
   }
@@ -87,7 +97,7 @@ public record Rpc<Q, R>(
     return new Rpc<>(operation, method, header, other, traits, inWireClass, maxResponseBytes);
   }
 
-  /** Returns this RPC with further traits. */
+  /** Returns a copy of this RPC with additional traits. */
   Rpc<Q, R> with(Trait first, Trait... rest) {
     Set<Trait> all = EnumSet.of(first, rest);
     all.addAll(traits);
@@ -101,7 +111,10 @@ public record Rpc<Q, R>(
         maxResponseBytes);
   }
 
-  /** Returns this RPC for a caller that can ask for less if a response has more bytes than this. */
+  /**
+   * Returns a copy of this RPC that fails if a response is larger than {@code bytes}. This is for
+   * callers that can then ask for less data.
+   */
   public Rpc<Q, R> limitedTo(int bytes) {
     return new Rpc<>(operation, method, header, kind, traits, inWireClass, bytes);
   }
@@ -111,12 +124,18 @@ public record Rpc<Q, R>(
     return traits.contains(trait);
   }
 
-  /** Returns this RPC as a step of another operation, whose name its messages then have. */
+  /**
+   * Returns a copy of this RPC that has the operation name {@code other} in error messages. Use
+   * this method when the RPC is a step of another operation.
+   */
   public Rpc<Q, R> named(String other) {
     return new Rpc<>(other, method, header, kind, traits, inWireClass, maxResponseBytes);
   }
 
-  /** Returns this RPC for the same messages in other classes. */
+  /**
+   * Returns a copy of this RPC that uses different Java classes for the same protobuf messages,
+   * such as jetcd's generated classes.
+   */
   public <P, S> Rpc<P, S> withMessages(
       MethodDescriptor<P, S> same, Function<S, ResponseHeader> itsHeader) {
     if (!same.getFullMethodName().equals(method.getFullMethodName())) {
@@ -127,12 +146,15 @@ public record Rpc<Q, R>(
         operation, same, itsHeader, kind, traits, Function.identity(), maxResponseBytes);
   }
 
-  /** Returns this RPC for requests of another class, which {@code convert} turns into ours. */
+  /**
+   * Returns a copy of this RPC that uses {@code convert} as its {@link #inWireClass} function. This
+   * is needed if the requests are not instances of the {@code client-wire} classes.
+   */
   public Rpc<Q, R> examinedAs(Function<Q, ?> convert) {
     return new Rpc<>(operation, method, header, kind, traits, convert, maxResponseBytes);
   }
 
-  /** Returns new headers for a call of this RPC. */
+  /** Returns new gRPC request headers for one call of this RPC. */
   public Metadata headers() {
     Metadata headers = new Metadata();
     if (has(Trait.LEADER)) {

@@ -6,10 +6,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream to one endpoint. It ends when that endpoint is disconnected or another member serves it
- * better, and its owner may then open another one. Safe for use by many threads.
+ * A gRPC stream to one member. The stream ends when that member is disconnected, or when the
+ * balancer decides that it should fail over to another member. The stream's <em>owner</em>, which
+ * is the code that opened it, may then open a new stream. Thread-safe.
  *
- * @param <Q> request
+ * <p>Apart from the usual stream operations, this interface lets the owner and the balancer
+ * exchange what they know about whether the stream is up to date.
+ *
+ * @param <Q> the request type
  */
 public interface RpcStream<Q> {
   /** Sends {@code message} after the previous ones. Does nothing once the stream has ended. */
@@ -28,76 +32,97 @@ public interface RpcStream<Q> {
   void cancel(String reason);
 
   /**
-   * Reports that the server has refused the token in a response, such as the {@code cancel_reason}
-   * of a watch, so that the next stream uses a new token. This is not necessary if the server ended
-   * the stream for that reason.
+   * Reports that the server has rejected the authentication token inside a response, for example in
+   * the {@code cancel_reason} of a watch, so that the next stream uses a new token. The owner does
+   * not need to call this method if the server has ended the whole stream for that reason.
    */
   default void tokenRefused(Code code) {}
 
-  /** Names a key for the heartbeats that this stream needs. */
+  /** Sets the key that the watch heartbeats for this stream should read. */
   default void setReadableKey(ReadableKey key) {}
 
   /**
-   * Names the request to which the server responds with its revision. Behind a balancer of requests
-   * it is sent whenever the stream seems behind.
+   * Sets the progress request, which is the message that makes the server respond with its current
+   * revision. Behind an L7 (gRPC) load balancer, the client sends this request whenever the stream
+   * seems to be lagging.
    *
-   * @param request null if a healthy server might not respond
-   * @param fromRevision which the cluster has to reach before it responds to that
+   * @param request the progress request, or null if even a healthy server might not answer it
+   * @param fromRevision the revision that the cluster must have reached before the server answers a
+   *     progress request
    */
   default void setProgressRequest(@Nullable Q request, long fromRevision) {}
 
   /**
-   * Reports a message with events, before their watch gets them.
+   * Reports that a message with watch events has arrived, so that the stream can estimate how up to
+   * date it is. The owner calls this method before it passes the events to their watch.
    *
-   * @param revision at which the message became due; 0 if that is unknown
+   * @param revision the store revision at which the server should have sent the message, usually
+   *     the revision of its first event; 0 if that is unknown
    */
   default void eventsReceived(long revision) {}
 
-  /** Reports that the owner has stopped requesting messages, or requests them again. */
+  /** Reports that the owner has stopped requesting messages (true) or has resumed (false). */
   default void setPaused(boolean isPaused) {}
 
   /**
-   * Returns the latest time at which a watch that needs the revision {@code next} is known to have
-   * had all changes, by the connection's clock; empty if there is none.
+   * Returns the latest time at which a watch on this stream is known to have been up to date, or
+   * empty if no such time is known. The time is a reading of the connection's clock.
+   *
+   * @param next the next revision that the watch needs
    */
   default OptionalLong currentAt(long next) {
     return OptionalLong.empty();
   }
 
   /**
-   * Returns whether only a progress response can show that this stream is not stuck, because it
-   * goes through a balancer of requests. False while the server would not send one.
+   * Returns whether the stream relies on progress responses to show that it is not stuck, which is
+   * the case if it goes through an L7 (gRPC) load balancer. Returns false while the server would
+   * not answer a progress request.
    */
   default boolean needsProgress() {
     return false;
   }
 
-  /** Returns whether the member has not confirmed heartbeats for seconds. */
+  /**
+   * Returns whether the stream may be out of date, because its member has not confirmed for several
+   * seconds that it is current, for example by answering a watch heartbeat.
+   */
   default boolean isStale() {
     return false;
   }
 
   /**
-   * Returns from when a renewal of a lease counts that was sent at this time, and has just been
-   * answered. That is earlier if the member may be a leader that was deposed.
+   * Returns the time from which to count a lease's TTL, for a renewal that was sent at {@code
+   * sentAt} and has just been answered. This is normally {@code sentAt}. It can be earlier if the
+   * member may be a deposed leader, because the new leader does not know about renewals that the
+   * old leader answers.
    */
   default long renewalCountsFrom(long sentAt) {
     return sentAt;
   }
 
   /**
-   * Returns over how many streams renewals may be spread at this member. That is one at the leader,
-   * which forwards nothing, unless it is slow for each renewal.
+   * Returns the maximum number of parallel streams for lease renewals at this stream's member. A
+   * follower forwards the renewals of a stream to the leader one at a time, so more streams help
+   * there. The leader forwards nothing, so its limit is 1 unless {@code isSlow} is true.
+   *
+   * @param isSlow whether the member has been slow to answer each renewal
    */
   default int maxParallel(boolean isSlow) {
     return 1;
   }
 
-  /** Returns the version that was last reported on the stream's connection; empty if none was. */
+  /**
+   * Returns the etcd version that was last reported on the stream's TCP connection, or an empty
+   * string if none has been reported.
+   */
   default String reportedVersion() {
     return "";
   }
 
-  /** Returns the member; empty while the stream waits for a connected one. */
+  /**
+   * Returns the member that serves this stream, or empty while the stream is waiting for a member
+   * to be connected.
+   */
   Optional<MemberKey> member();
 }

@@ -103,18 +103,22 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The table of etcd's RPCs. A method has several rows if its traits depend on the request. Each
- * service has a class of its own, so that a program loads only the messages that it uses.
+ * The table of etcd's RPCs, which says how each one is routed and retried. A gRPC method has
+ * several entries if its properties depend on the request. Each service has its own nested class,
+ * so that an application loads only the message classes that it uses.
  */
 public final class Rpcs {
   private Rpcs() {}
 
-  /** Keys. */
+  /** The RPCs of the key-value service. */
   public static final class Kv {
     public static final Rpc<RangeRequest, RangeResponse> GET =
         read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader).with(CONFIRMED_REVISION);
 
-    /** A request for {@link #GET} that returns no keys, but needs a quorum like any other. */
+    /**
+     * A request for {@link #GET} that returns no keys, but needs a quorum like any other
+     * linearizable read.
+     */
     public static final RangeRequest EMPTY_READ =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(new byte[1]))
@@ -129,14 +133,17 @@ public final class Rpcs {
         write("put", KVGrpc.getPutMethod(), PutResponse::getHeader)
             .with(CONFIRMED_REVISION, WRITES_KEYS);
 
-    /** A put of a key that only this client writes, one request at a time. */
+    /**
+     * A put that is safe to retry, because only this client writes the key, and it sends one
+     * request at a time.
+     */
     public static final Rpc<PutRequest, PutResponse> REPEATABLE_PUT = PUT.as(REPEATABLE);
 
     public static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =
         write("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader)
             .with(CONFIRMED_REVISION, WRITES_KEYS);
 
-    /** A delete of a key that nobody puts again. */
+    /** A delete that is safe to retry, because nobody creates the key again. */
     public static final Rpc<DeleteRangeRequest, DeleteRangeResponse> REPEATABLE_DELETE =
         DELETE.as(REPEATABLE);
 
@@ -152,11 +159,14 @@ public final class Rpcs {
     public static final Rpc<TxnRequest, TxnResponse> READ_TXN =
         read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader).with(CONFIRMED_REVISION);
 
-    /** A transaction of comparisons and serializable gets. */
+    /** A transaction that contains only comparisons and serializable gets. */
     public static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =
         local("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
 
-    /** An empty transaction, which goes where writes go. Only a full store refuses it. */
+    /**
+     * An empty transaction that checks whether etcd is out of space before deletes are sent as a
+     * batch. It is routed like a write, and etcd rejects it only if the store is full.
+     */
     public static final Rpc<TxnRequest, TxnResponse> SPACE_CHECK =
         write("delete", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
             .as(REPEATABLE)
@@ -169,20 +179,21 @@ public final class Rpcs {
     private Kv() {}
   }
 
-  /** Watches. */
+  /** The RPC of the watch service. */
   public static final class Watch {
     public static final Rpc<WatchRequest, WatchResponse> STREAM =
         read("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader);
 
     /**
-     * The first id to request for a watch. etcd uses the ids that are requested. Its gRPC proxy
-     * counts from 0, and never gets here.
+     * The lowest watch ID that the client requests. etcd uses the requested IDs, whereas etcd's
+     * gRPC proxy assigns its own, counting from 0. The proxy never reaches a value this high, so
+     * the ID in a response shows whether the stream goes through that proxy.
      */
     public static final long FIRST_ID = 1L << 40;
 
     /**
-     * Requests a progress notification for all watches of a stream. Never sent to that proxy: it
-     * does not respond, and before 3.4.19 it crashes.
+     * Requests a progress notification for all watches on a stream. It must never be sent to etcd's
+     * gRPC proxy, which does not answer it and, before 3.4.19, crashes on it.
      */
     public static final WatchRequest PROGRESS =
         WatchRequest.newBuilder()
@@ -192,9 +203,12 @@ public final class Rpcs {
     private Watch() {}
   }
 
-  /** Leases. */
+  /** The RPCs of the lease service. */
   public static final class Lease {
-    /** Safe to retry, because the client puts the id into the request. */
+    /**
+     * A grant is safe to retry, because the client chooses the lease ID and sends it in the
+     * request.
+     */
     public static final Rpc<LeaseGrantRequest, LeaseGrantResponse> GRANT =
         write("lease grant", LeaseGrpc.getLeaseGrantMethod(), LeaseGrantResponse::getHeader)
             .as(REPEATABLE);
@@ -222,16 +236,19 @@ public final class Rpcs {
     private Lease() {}
   }
 
-  /** Members. */
+  /** The RPCs of the cluster service, which list and change the members. */
   public static final class Cluster {
-    /** Has a quorum confirm the response to {@link #LIST}, from etcd 3.5 on. */
+    /**
+     * A request for {@link #LIST} whose response a quorum confirms. etcd supports this from version
+     * 3.5.
+     */
     public static final MemberListRequest LINEARIZABLE_LIST_REQUEST =
         MemberListRequest.newBuilder().setLinearizable(true).build();
 
     public static final Rpc<MemberListRequest, MemberListResponse> LIST =
         read("member list", ClusterGrpc.getMemberListMethod(), MemberListResponse::getHeader);
 
-    /** The members as one of them knows them. */
+    /** Lists the members from one member's local state, which needs no leader. */
     public static final Rpc<MemberListRequest, MemberListResponse> LOCAL_LIST =
         local("member list", ClusterGrpc.getMemberListMethod(), MemberListResponse::getHeader);
 
@@ -255,7 +272,7 @@ public final class Rpcs {
     private Cluster() {}
   }
 
-  /** Alarms, and the state of single members. */
+  /** The RPCs of the maintenance service, for alarms and for operations on a single member. */
   public static final class Maintenance {
     public static final Rpc<StatusRequest, StatusResponse> STATUS =
         local("status", MaintenanceGrpc.getStatusMethod(), StatusResponse::getHeader)
@@ -287,7 +304,7 @@ public final class Rpcs {
     private Maintenance() {}
   }
 
-  /** Logins, users and roles. */
+  /** The RPCs of the auth service, for authentication, users and roles. */
   public static final class Auth {
     public static final Rpc<AuthenticateRequest, AuthenticateResponse> LOGIN =
         write("login", AuthGrpc.getAuthenticateMethod(), AuthenticateResponse::getHeader)
@@ -363,7 +380,7 @@ public final class Rpcs {
     private Auth() {}
   }
 
-  /** Returns an RPC that a member serves alone, by default a read. */
+  /** Returns an RPC that a member serves on its own, without a leader. Its kind is {@code READ}. */
   private static <Q, R> Rpc<Q, R> local(
       String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
     return new Rpc<>(
@@ -376,7 +393,10 @@ public final class Rpcs {
     return local(operation, method, header).with(LEADER);
   }
 
-  /** Returns a write that needs a leader. By default it must not be applied twice. */
+  /**
+   * Returns an RPC that needs a leader and has the kind {@code WRITE}, so that it is not applied
+   * twice.
+   */
   private static <Q, R> Rpc<Q, R> write(
       String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
     return read(operation, method, header).as(WRITE);

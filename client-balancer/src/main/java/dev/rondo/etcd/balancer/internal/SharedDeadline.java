@@ -6,13 +6,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The deadline of an operation, which all its calls share. Immutable. */
+/**
+ * A single deadline for an operation that consists of several calls. Each call gets only the time
+ * that is left. Immutable.
+ */
 public final class SharedDeadline {
   private final Calls calls;
   private final String operation;
   private final long end;
 
-  /** Starts the timeout of {@code calls}. */
+  /** Creates a deadline that starts now and lasts for the timeout of {@code calls}. */
   public SharedDeadline(Calls calls, String operation) {
     this.calls = calls;
     this.operation = operation;
@@ -25,8 +28,8 @@ public final class SharedDeadline {
   }
 
   /**
-   * Returns calls with the time that is left, whose errors name the whole operation and its
-   * timeout.
+   * Returns a {@link Calls} whose timeout is the time that is left. Its error messages show the
+   * name and the full timeout of the whole operation, rather than those of the single call.
    */
   public Calls calls() {
     Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
@@ -35,8 +38,8 @@ public final class SharedDeadline {
   }
 
   /**
-   * Runs {@code timedOut} at the deadline, unless {@code awaited} ends before. The close of the
-   * connection drops the timer, so it must end the wait in another way.
+   * Runs {@code timedOut} at the deadline, unless {@code awaited} completes first. Closing the
+   * connection discards the timer, so the caller needs another way to end the wait in that case.
    */
   public void unlessDone(CompletableFuture<?> awaited, Runnable timedOut) {
     calls.scheduler().unlessDone(awaited, nanosLeft(), timedOut);

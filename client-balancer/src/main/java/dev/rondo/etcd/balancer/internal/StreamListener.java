@@ -4,10 +4,10 @@ import dev.rondo.etcd.api.EtcdException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is notified of the messages and the end of a stream. Called one at a time and in order, on the
- * executor with which the stream was opened.
+ * Receives the messages and state changes of an {@link RpcStream}. The methods are called one at a
+ * time and in order, on the executor that was given when the stream was opened.
  *
- * @param <R> response
+ * @param <R> the response type
  */
 public interface StreamListener<R> {
   /** Called when {@link RpcStream#isReady} becomes true. */
@@ -17,24 +17,34 @@ public interface StreamListener<R> {
   default void onStaleChange() {}
 
   /**
-   * Called when another member would serve the stream better. {@code move} ends the stream with a
-   * failure. An owner for whom that is costly may wait. It is called again each second, and the
-   * stream ends anyway once its member has confirmed nothing for ten.
+   * Called when the stream should fail over, because another member would serve it better. Running
+   * {@code move} ends the stream with a failure, so that the owner can open a new one.
+   *
+   * <p>If a failover is expensive, the owner may postpone it. This method is then called again
+   * every second. Once the member has not confirmed for 10 s that it is up to date, the stream is
+   * ended regardless.
    */
   default void onMoveAdvised(Runnable move) {
     move.run();
   }
 
   /**
-   * Called once when the connection is retired but may still work, if the stream has a {@linkplain
-   * RpcStream#setProgressRequest progress request}. {@code move} ends the stream with a failure. It
-   * ends anyway after half a second.
+   * Called once when the stream is about to be moved although its TCP connection may still work,
+   * for example because that connection is being replaced. This gives the owner time to prepare.
+   * Running {@code move} ends the stream with a failure, and the stream is ended after 0.5 s
+   * regardless.
+   *
+   * <p>This method is called only for streams that have a {@linkplain RpcStream#setProgressRequest
+   * progress request}. Other streams are ended immediately.
    */
   default void onMovePlanned(Runnable move) {
     move.run();
   }
 
-  /** Called before the balancer sends the progress request of the stream. */
+  /**
+   * Called just before the balancer sends the stream's {@linkplain RpcStream#setProgressRequest
+   * progress request}.
+   */
   default void onProgressRequested() {}
 
   /** Called for each message. {@link RpcStream#request} must be called to get more. */

@@ -9,24 +9,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where and when the owner of a stream that has failed opens the next one.
+ * Decides where and when to open a new stream after a stream has failed.
  *
  * <ul>
- *   <li>Where: not at a member that has failed since the last success, until all have been tried.
- *   <li>When: after a backoff, which grows while failures follow each other.
+ *   <li>Where: the new stream avoids the members that have failed since the last success, until all
+ *       members have been tried.
+ *   <li>When: the new stream is opened after a backoff, which grows with each consecutive failure.
  * </ul>
  *
- * <p>Confined to the tasks of its owner.
+ * <p>Not thread-safe. The stream's owner must use this class only from its {@link TaskLoop}.
  */
 public final class StreamReopener {
-  /** The delay is the shortest again after this time without failures. */
+  /** After this much time without a failure, the backoff starts again at its shortest delay. */
   private static final Duration BACKOFF_RESET_DELAY = Duration.ofSeconds(10);
 
   private final TaskLoop tasks;
   private final Set<MemberKey> avoided;
   private final Backoff backoff;
   private long lastFailureNanos;
-  private @Nullable Timer timer; // null unless the owner waits
+  private @Nullable Timer timer; // null unless a backoff is running
 
   /** Creates a reopener that avoids no member. */
   public StreamReopener(TaskLoop tasks) {
@@ -45,14 +46,15 @@ public final class StreamReopener {
     return new StreamReopener(tasks, avoided);
   }
 
-  /** Returns the members that the next stream is to {@linkplain Calls#avoiding avoid}. */
+  /** Returns the members that the next stream should {@linkplain Calls#avoiding avoid}. */
   public Set<MemberKey> avoided() {
     return Set.copyOf(avoided);
   }
 
   /**
-   * Avoids this member. If it was already avoided, all members have been tried, and only this one
-   * is avoided from now on.
+   * Adds a member at which a stream has failed to the avoided members. If the member was already
+   * avoided, the stream can only have gone there because all members have been tried. A new round
+   * then starts, in which only this member is avoided.
    */
   public void avoid(MemberKey member) {
     if (!avoided.add(member)) {
@@ -61,12 +63,12 @@ public final class StreamReopener {
     }
   }
 
-  /** Avoids no member any more, after a success. */
+  /** Clears the avoided members. Call this method after a stream has succeeded. */
   public void avoidNone() {
     avoided.clear();
   }
 
-  /** Runs {@code reopen} after the backoff. Does nothing if the owner is waiting already. */
+  /** Runs {@code reopen} after the backoff. Does nothing if a backoff is already running. */
   public void afterBackoff(Runnable reopen) {
     if (isWaiting()) {
       return;
@@ -85,7 +87,9 @@ public final class StreamReopener {
             });
   }
 
-  /** Makes the next delay the shortest one, because a stream has done its work. */
+  /**
+   * Resets the backoff to its shortest delay. Call this method when a stream has proved to work.
+   */
   public void resetBackoff() {
     backoff.reset();
   }
@@ -95,7 +99,7 @@ public final class StreamReopener {
     return timer != null;
   }
 
-  /** Ends a running backoff without reopening. */
+  /** Cancels a running backoff, so that the stream is not reopened. */
   public void cancel() {
     Timer.stop(timer);
     timer = null;

@@ -2,24 +2,30 @@ package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.Code;
 
-/** Detects that a server refused a token, so that a new one is needed. */
+/**
+ * Recognizes the errors with which etcd rejects an authentication token, and defines how often the
+ * client then tries a new token.
+ */
 public final class TokenRefusal {
   /**
-   * How many times a call or stream may request a new token. Each change of users, roles or
-   * permissions invalidates tokens, and a member that lags behind does not know new ones yet.
-   * Neither should make a call fail; ten refusals in a row have another cause.
+   * Limits how many times in a row a call or stream may request a new token. A few rejections are
+   * normal and should not fail a call: each change of users, roles or permissions invalidates
+   * tokens, and a lagging member does not know new tokens yet. Ten rejections in a row must have
+   * another cause.
    */
   public static final int MAX_TOKEN_RENEWALS = 10;
 
   /**
-   * The limit while a valid token may come at any time: from a file, a supplier, or a login in the
-   * background.
+   * Replaces {@link #MAX_TOKEN_RENEWALS} while a valid token may arrive at any moment, from a file,
+   * a supplier or a background login.
    */
   public static final int UNLIMITED_RENEWALS = Integer.MAX_VALUE;
 
   private TokenRefusal() {}
 
-  /** Whether {@code code} means that the server needs another token. */
+  /**
+   * Returns whether {@code code} means that the request's token was invalid, outdated or missing.
+   */
   public static boolean isTokenRefused(Code code) {
     return switch (code) {
       case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, USER_EMPTY -> true;

@@ -3,30 +3,36 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 
 /**
- * Counts the new tokens that a call or the owner of a stream has needed in a row. Not safe for use
- * by many threads.
+ * Counts how many times in a row a call or a stream's owner has needed a new authentication token.
+ * Not thread-safe.
  */
 public final class TokenRenewals {
   private int count;
 
   /**
-   * Returns whether {@code code} asks for a new token and the limit allows one, and counts it then.
+   * Returns whether to retry with a new token, which is the case if {@code code} is a token
+   * rejection and fewer than {@code limit} renewals have been counted. If so, this method counts
+   * the renewal.
    */
   public boolean tryAnother(Code code, int limit) {
     if (!TokenRefusal.isTokenRefused(code) || count >= limit) {
       return false;
     }
-    // a long wait does not use up a limit that applies afterwards
+    // While renewals are unlimited, the count stops at 2. Otherwise a long wait for a valid token
+    // would use up a finite limit that applies later.
     count = limit == TokenRefusal.UNLIMITED_RENEWALS ? Math.min(count + 1, 2) : count + 1;
     return true;
   }
 
-  /** Returns whether a new token was refused. The first refusal is only the end of an old one. */
+  /**
+   * Returns whether etcd has rejected a freshly obtained token. The first rejection does not count,
+   * because it only shows that the old token has become invalid.
+   */
   public boolean wasNewTokenRefused() {
     return count > 1;
   }
 
-  /** Called when a server has accepted a token. */
+  /** Resets the count. Call this method when a server has accepted a token. */
   public void reset() {
     count = 0;
   }

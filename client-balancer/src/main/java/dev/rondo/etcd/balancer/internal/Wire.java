@@ -15,20 +15,26 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between the values of the public API and protobuf messages, without copying bytes. */
+/**
+ * Converts between the value types of the public API and protobuf messages, without copying bytes
+ * where possible.
+ */
 public final class Wire {
   private static final BytesAccess<Bytes> ARRAYS = BytesAccess.of(Bytes.EMPTY);
 
   private Wire() {}
 
-  /** Returns the bytes for a message. */
+  /** Wraps {@code bytes} for use in a protobuf message, without copying. */
   public static ByteString bytes(Bytes bytes) {
     return bytes.isEmpty()
         ? ByteString.EMPTY
         : UnsafeByteOperations.unsafeWrap(ARRAYS.unwrap(bytes));
   }
 
-  /** Returns the bytes of a message. */
+  /**
+   * Converts bytes from a protobuf message. They are copied only if they are not backed by a whole
+   * array.
+   */
   public static Bytes bytes(ByteString bytes) {
     if (bytes.isEmpty()) {
       return Bytes.EMPTY;
@@ -62,12 +68,16 @@ public final class Wire {
         LeaseId.of(kv.getLease()));
   }
 
-  /** Converts a revision. Some of etcd's responses have a negative one, which becomes zero. */
+  /**
+   * Converts a revision. Some of etcd's responses contain a negative revision, which becomes zero.
+   */
   public static Revision revision(long revision) {
     return Revision.of(Math.max(revision, 0));
   }
 
-  /** Takes the array behind a byte string, if the string uses all of it. */
+  /**
+   * Captures the array that backs a {@link ByteString}, if the string consists of that whole array.
+   */
   private static final class Taker extends ByteOutput {
     private final int size;
     private byte @Nullable [] whole;
@@ -83,7 +93,7 @@ public final class Wire {
       }
     }
 
-    // other calls pass parts or buffers, which cannot be taken
+    // The remaining methods receive only parts of the string or buffers, which cannot be reused.
 
     @Override
     public void writeLazy(ByteBuffer value) {}

@@ -2,9 +2,15 @@ package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.KeyRange;
 
-/** What all writes over a connection go by. {@code ConnectionBuilder} describes each setting. */
+/**
+ * The settings that apply to all writes over a connection. {@code ConnectionBuilder} describes each
+ * setting.
+ */
 public record WriteSettings(KeyRange slots, int maxTxnOps) {
-  /** The limit is the default of etcd, which does not report its own. */
+  /**
+   * The default settings. {@code maxTxnOps} is etcd's default for {@code --max-txn-ops}, because
+   * etcd does not report the value that it actually uses.
+   */
   public static final WriteSettings DEFAULT =
       new WriteSettings(KeyRange.prefix("_rondo/slots/"), 128);
 }

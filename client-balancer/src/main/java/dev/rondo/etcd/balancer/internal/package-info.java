@@ -1,18 +1,20 @@
 /**
- * The parts of a connection that Rondo's client modules share. Not for users.
+ * The internal API through which Rondo's other client modules use a connection. Applications must
+ * not use this package.
  *
- * <p>Start with {@code Calls}, which makes calls and opens streams.
+ * <p>Start with {@code Calls}, which sends calls and opens streams.
  *
  * <ul>
- *   <li>Is an RPC retried, and which members serve it? Its row in {@code Rpcs}. A new RPC of etcd
- *       needs a row there, a method in the asynchronous client of its service, and one in the
- *       blocking client that awaits it.
- *   <li>What happens when a caller ends a future? {@code OperationFuture}. A new asynchronous
- *       method needs a line in {@code MethodCase}, for {@code AbandonedFuturesTest}.
- *   <li>Where and when is a stream opened again? {@code StreamReopener}.
- *   <li>Was the cluster restored from a backup? {@code RestoreDetector}; see {@code
- *       docs/decisions/restore.md}.
- *   <li>Which advice does a message give for an error of etcd? {@code Advice}.
+ *   <li>To see whether an RPC is retried and which members serve it, read its entry in {@code
+ *       Rpcs}. To support a new etcd RPC, add an entry there, a method in the service's
+ *       asynchronous client, and a method in the blocking client that waits for the result.
+ *   <li>{@code OperationFuture} defines what happens when a caller cancels or completes a future.
+ *       Each new asynchronous method needs an entry in {@code MethodCase}, so that {@code
+ *       AbandonedFuturesTest} covers it.
+ *   <li>{@code StreamReopener} decides where and when a failed stream is reopened.
+ *   <li>{@code RestoreDetector} detects that the cluster has been restored from a backup; see
+ *       {@code docs/decisions/restore.md}.
+ *   <li>{@code Advice} contains the remedies that error messages suggest for etcd's errors.
  * </ul>
  */
 @NullMarked

@@ -8,21 +8,30 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the alarms from a member's status, where etcd lists them only as text. */
+/**
+ * Parses the alarms in a member's status response, where etcd lists them only as text among the
+ * errors.
+ */
 public final class StatusAlarms {
   /**
-   * An alarm in protobuf's text format, such as {@code memberID:42 alarm:CORRUPT}. That format
-   * omits the ID 0, and its spacing differs between etcd builds.
+   * Matches an alarm in protobuf's text format, such as {@code memberID:42 alarm:CORRUPT}. That
+   * format omits the member ID if it is 0, and its spacing differs between etcd builds.
    */
   private static final Pattern ALARM =
       Pattern.compile("\\s*+(?:memberID:\\s*+(\\d{1,20})\\s++)?alarm:\\s*+(CORRUPT|NOSPACE)\\s*+");
 
-  /** Limits the warnings that a broken server can cause. A member has at most two alarms. */
+  /**
+   * Limits how many alarms are read from one status, so that a broken server cannot flood the log
+   * with warnings. Each member can have at most two alarms.
+   */
   private static final int MAX_ALARMS = 64;
 
   private StatusAlarms() {}
 
-  /** Ignores the other errors in the status, and alarm types that this client does not know. */
+  /**
+   * Returns the alarms among the errors of a status response. Other errors, and alarm types that
+   * this client does not know, are ignored.
+   */
   public static List<AlarmMember> of(List<String> statusErrors) {
     return statusErrors.stream()
         .map(ALARM::matcher)
@@ -33,7 +42,8 @@ public final class StatusAlarms {
   }
 
   /**
-   * Returns the members that the {@code CORRUPT} alarms name. ID 0 stands for the whole cluster.
+   * Returns the IDs of the members for which a {@code CORRUPT} alarm has been raised. The ID 0
+   * stands for the whole cluster.
    */
   public static List<MemberId> accusedMembers(List<AlarmMember> alarms) {
     return alarms.stream()

@@ -1,6 +1,7 @@
 /**
- * Reads etcd's alarms from a member's status. The connection's probes and the replacement of a
- * member use the status, because etcd's own request for the alarm list writes to the Raft log.
+ * Reads etcd's alarms from a member's status response; see {@code StatusAlarms}. The connection's
+ * probes and the code that replaces a member get the alarms this way, because etcd's own request
+ * for the alarm list writes to the Raft log.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.internal.alarm;

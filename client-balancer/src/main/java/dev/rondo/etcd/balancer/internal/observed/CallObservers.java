@@ -10,17 +10,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The observers of one connection. Safe for use by many threads. */
+/**
+ * The list of {@link CallObserver}s that the application has added to one connection. Thread-safe.
+ */
 public final class CallObservers {
-  /** A connection; this package cannot depend on that type. */
+  /**
+   * The methods of a {@code Connection} that are needed for reporting. This interface exists
+   * because this package cannot depend on that type.
+   */
   public interface ObservedConnection {
     /** Returns the connection's observers. */
     CallObservers observers();
 
-    /** Reports that something has ended by itself, and that the application has no handler. */
+    /**
+     * Reports that something, such as a lock, has ended without being closed, and that the
+     * application has no handler for that. See {@code Calls.reportUnhandledEnd}.
+     */
     void reportUnhandledEnd(String kind, Code code, String warning);
 
-    /** Has a value counted that cannot be decoded. */
+    /** Reports that a codec could not decode a stored value, so that metrics can count it. */
     void reportUndecodable();
   }
 
@@ -44,14 +52,14 @@ public final class CallObservers {
     return new NamedSubscription("calls", () -> observers.remove(guarded));
   }
 
-  /** Returns whether nobody observes. */
+  /** Returns whether there are no observers. */
   public boolean isEmpty() {
     return observers.isEmpty();
   }
 
   /**
-   * Starts a call on the thread that makes it; returns {@link ObservedCall#NONE} if nobody
-   * observes.
+   * Notifies all observers that a call is starting. Must be called on the thread that makes the
+   * call. Returns {@link ObservedCall#NONE} if there are no observers.
    */
   public ObservedCall start(CallStart call) {
     if (isEmpty()) {

@@ -4,16 +4,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default of the method {@code onEnd} in all listeners. It tells its caller that the
- * application has no handler of its own. Unlike reflection, this also sees through a listener that
- * only passes the end on to a lambda.
+ * Detects that the application has not overridden a listener's {@code onEnd} method, so that the
+ * client can report the end itself. The default {@code onEnd} of every listener interface calls
+ * {@link #run}, and the client calls {@code onEnd} through {@link #isReachedBy}.
+ *
+ * <p>Unlike reflection, this also works for a wrapper that overrides {@code onEnd} only to forward
+ * it to a listener that is a lambda.
  */
 public final class DefaultEndHandler {
   private static final ThreadLocal<@Nullable AtomicBoolean> REACHED = new ThreadLocal<>();
 
   private DefaultEndHandler() {}
 
-  /** Called by the default method. Has no effect outside of {@link #isReachedBy}. */
+  /**
+   * Records that a default {@code onEnd} method is running. Has no effect outside of {@link
+   * #isReachedBy}.
+   */
   public static void run() {
     AtomicBoolean isReached = REACHED.get();
     if (isReached != null) {
@@ -21,7 +27,10 @@ public final class DefaultEndHandler {
     }
   }
 
-  /** Makes a call of {@code onEnd}, and returns whether that has reached a default method. */
+  /**
+   * Runs {@code call}, which should call a listener's {@code onEnd}, and returns whether a default
+   * {@code onEnd} method ran as a result.
+   */
   public static boolean isReachedBy(Runnable call) {
     AtomicBoolean isReached = new AtomicBoolean();
     REACHED.set(isReached);

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls an observer of the application, and survives whatever it throws or omits. */
+/**
+ * Wraps an application's observer so that a faulty observer cannot break a call. The wrapper logs
+ * whatever the observer throws, and copes with an observer that returns null or fails to run a task
+ * that it wraps.
+ */
 final class GuardedObserver implements CallObserver {
   private static final Logger log = LoggerFactory.getLogger(CallObserver.class);
 
@@ -41,7 +45,10 @@ final class GuardedObserver implements CallObserver {
     }
   }
 
-  /** Warns only once, because an observer that fails is likely to fail at each call. */
+  /**
+   * Logs a failure of the observer. Only the first failure is a warning, because a faulty observer
+   * is likely to fail on every call.
+   */
   private void failed(Throwable failure) {
     String name = observer.getClass().getName();
     if (hasWarned.getAndSet(true)) {
@@ -78,7 +85,11 @@ final class GuardedObserver implements CallObserver {
     }
   }
 
-  /** Runs exactly once and on the thread that has created it, whatever its wrapper does. */
+  /**
+   * A task that is passed to an observer's {@code wrap} method. It runs exactly once, on the thread
+   * that created it, even if the observer's wrapper skips it, repeats it or hands it to another
+   * thread.
+   */
   private static final class WrappedTask implements Runnable {
     private final Runnable task;
     private final Thread thread = Thread.currentThread();
@@ -95,13 +106,16 @@ final class GuardedObserver implements CallObserver {
         hasRun = true;
         try {
           task.run();
-        } catch (RuntimeException | Error e) { // not the observer's fault
+        } catch (RuntimeException | Error e) { // not the observer's fault; finish() rethrows it
           thrown = e;
         }
       }
     }
 
-    /** Runs the task unless the wrapper has, and throws what the task has thrown. */
+    /**
+     * Runs the task if the observer's wrapper has not run it, and rethrows any exception from the
+     * task.
+     */
     void finish() {
       run();
       if (thrown instanceof RuntimeException e) {

@@ -12,19 +12,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that changes, with its listeners. A slow listener skips values, and delays no other. Safe
- * for use by many threads.
+ * Holds a changing value and notifies listeners of its changes. A slow listener skips intermediate
+ * values and gets the latest one, and does not delay other listeners. Thread-safe, except that only
+ * one thread at a time may call {@link #set}.
  */
 public final class LatestValue<V> {
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
   private volatile @Nullable V value; // written by one thread at a time
 
-  /** Returns the value; empty before the first. */
+  /** Returns the current value, or empty if none has been set yet. */
   public Optional<V> get() {
     return Optional.ofNullable(value);
   }
 
-  /** Notifies the listeners, unless the value equals the previous one. */
+  /** Sets the value and notifies the listeners, unless the new value equals the current one. */
   public void set(V next) {
     if (!next.equals(value)) {
       value = next;
@@ -45,7 +46,7 @@ public final class LatestValue<V> {
     private final Executor calls;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile boolean isClosed;
-    private @Nullable V delivered; // used by calls only
+    private @Nullable V delivered; // accessed only on the executor "calls"
 
     Subscriber(Consumer<V> listener, Executor executor) {
       this.listener = Objects.requireNonNull(listener, "listener");

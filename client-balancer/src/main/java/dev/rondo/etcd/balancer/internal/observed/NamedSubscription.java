@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.internal.observed;
 
 import dev.rondo.etcd.api.Subscription;
 
-/** A subscription that prints what it is for, and whether it is closed. */
+/** A subscription whose {@code toString()} shows what it subscribes to and whether it is closed. */
 public final class NamedSubscription implements Subscription {
   private final String name;
   private final Runnable remove;

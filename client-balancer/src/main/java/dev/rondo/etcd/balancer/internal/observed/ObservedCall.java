@@ -15,11 +15,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call as its observers see it. Safe for use by many threads.
+ * Represents one call for the observers, and reports the call's attempts and its end to them.
+ * Thread-safe.
  *
- * <p>What is sent with settings that {@linkplain #addTo carry} it is a step of this call, and only
- * reports its attempts. A step that starts after the end is a background call of its own: a cache
- * is loaded as a part of the call that creates it, and reloaded in the background.
+ * <p>A call can consist of several requests, its <em>steps</em>. Every request whose settings
+ * {@linkplain #addTo refer to this object} is a step of this call, and reports only its attempts. A
+ * step that starts after this call has ended is reported as a separate background call instead. For
+ * example, the first load of a cache is part of the call that creates the cache, whereas a later
+ * reload is a background call.
  */
 public final class ObservedCall {
   /** A call that nobody observes. */
@@ -29,9 +32,10 @@ public final class ObservedCall {
   private final long start;
   private final SerialExecutor inOrder = new SerialExecutor(Runnable::run);
 
-  // A watch or a lease holds its call for life, so both lists are emptied as soon as possible.
-  private volatile List<CallObservation> notified; // until the end
-  private volatile List<CallObservation> contexts; // until the caller has the result
+  // A watch or lease keeps a reference to this object for its whole lifetime, so both lists are
+  // emptied as early as possible to free the observations.
+  private volatile List<CallObservation> notified; // emptied when the call ends
+  private volatile List<CallObservation> contexts; // emptied once the result is delivered
 
   ObservedCall(List<CallObservation> observations, LongSupplier clock) {
     this.clock = clock;
@@ -40,12 +44,15 @@ public final class ObservedCall {
     this.contexts = observations;
   }
 
-  /** Returns the call that {@code settings} carry, or {@link #NONE}. */
+  /** Returns the call that {@link #addTo} has stored in {@code settings}, or {@link #NONE}. */
   public static ObservedCall of(CallSettings settings) {
     return settings.parent() instanceof ObservedCall call ? call : NONE;
   }
 
-  /** Returns a stand-in whose attempts count for all of {@code calls}, and which needs no end. */
+  /**
+   * Returns a stand-in for a request that serves several calls, such as a batch. Each attempt is
+   * reported to all of {@code calls}. The stand-in does not have to be ended.
+   */
   public static ObservedCall sharedBy(Set<ObservedCall> calls) {
     if (calls.size() <= 1) {
       return calls.isEmpty() ? NONE : calls.iterator().next();
@@ -63,7 +70,10 @@ public final class ObservedCall {
     return new ObservedCall(List.of(forwarder), () -> 0);
   }
 
-  /** Makes what is sent with these settings a step of this call. */
+  /**
+   * Stores this call in {@code settings}, so that every request with those settings is a step of
+   * this call.
+   */
   public void addTo(CallSettings.Builder settings) {
     settings.parent(this);
   }
@@ -78,7 +88,10 @@ public final class ObservedCall {
     inOrder.executeInline(() -> notified.forEach(observation -> observation.onAttempt(attempt)));
   }
 
-  /** Reports the end, which is a success if {@code failure} is null. Only the first end counts. */
+  /**
+   * Reports that the call has ended, successfully if {@code failure} is null. Only the first report
+   * has an effect.
+   */
   public void end(@Nullable Throwable failure) {
     if (!isOpen()) {
       return;
@@ -93,14 +106,20 @@ public final class ObservedCall {
         });
   }
 
-  /** Forgets the caller's context, because the caller has the result. */
+  /**
+   * Releases the context that the observers captured from the caller, such as a trace span. Called
+   * once the caller has received the result.
+   */
   public void delivered() {
     if (!contexts.isEmpty()) {
       contexts = List.of();
     }
   }
 
-  /** Runs the rest of a blocking call, and reports its end. */
+  /**
+   * Runs {@code rest}, the remaining work of a blocking call, and then reports the call's success
+   * or failure.
+   */
   public <T extends @Nullable Object> T endAfter(Supplier<T> rest) {
     try {
       T result = rest.get();
@@ -114,7 +133,10 @@ public final class ObservedCall {
     }
   }
 
-  /** Runs {@code task} on this thread, in the context of the caller. */
+  /**
+   * Runs {@code task} on this thread, inside the context that the observers captured from the
+   * caller, such as a trace span.
+   */
   public void runInContext(Runnable task) {
     Runnable wrapped = task;
     for (CallObservation observation : contexts) {
@@ -123,7 +145,10 @@ public final class ObservedCall {
     wrapped.run();
   }
 
-  /** Returns an executor whose tasks run on {@code executor}, in the context of the caller. */
+  /**
+   * Returns an executor that runs tasks on {@code executor}, {@linkplain #runInContext inside the
+   * caller's context}.
+   */
   public Executor inContext(Executor executor) {
     return contexts.isEmpty() ? executor : task -> executor.execute(() -> runInContext(task));
   }

@@ -9,11 +9,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What a connection holds of one kind, such as its watches, for listing it. Each kind has a
- * subclass, by which the connection shares its instance. Safe for use by many threads.
+ * Keeps track of a connection's objects of one kind, such as its watches, so that their statuses
+ * can be listed for monitoring. Each kind has its own subclass, because the connection looks up
+ * shared objects by class. Thread-safe.
  *
- * @param <T> what is held
- * @param <S> its status
+ * @param <T> the type of the tracked objects
+ * @param <S> the type of their status
  */
 public abstract class StatusRegistry<T, S> {
   private final Set<T> entries = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -24,17 +25,17 @@ public abstract class StatusRegistry<T, S> {
     this.status = status;
   }
 
-  /** Adds an entry, unless it is there. */
+  /** Adds an entry, unless it is already registered. */
   public final void add(T entry) {
     entries.add(entry);
   }
 
-  /** Removes an entry, if it is there. */
+  /** Removes an entry, if it is registered. */
   public final void remove(T entry) {
     entries.remove(entry);
   }
 
-  /** Returns the status of each entry, the oldest first. */
+  /** Returns the statuses of the entries, in the order in which the entries were added. */
   public final List<S> list() {
     return new ArrayList<>(entries).stream().map(status).flatMap(Optional::stream).toList();
   }

@@ -1,7 +1,10 @@
 /**
- * Notifies the application's observers. {@code CallObservers} starts an {@code ObservedCall}, which
- * travels to the call's steps in their settings. {@code GuardedObserver} keeps a faulty observer
- * from harming a call. {@code StatusRegistry} lists leases, watches and caches for monitoring.
+ * Notifies the application's call observers and listeners.
+ *
+ * <p>Start with {@code CallObservers}, which creates an {@code ObservedCall} for each call. The
+ * {@code ObservedCall} is passed to the requests that make up the call in their {@code
+ * CallSettings}. {@code GuardedObserver} keeps a faulty observer from breaking a call. {@code
+ * StatusRegistry} lists leases, watches and caches for monitoring.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.internal.observed;

@@ -16,13 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The application's codec as one cache uses it: on the scheduler's pool, one value at a time.
- * Reports a codec that blocks.
+ * Wraps the application's codec for one cache, which decodes one value at a time on the scheduler's
+ * thread pool. The wrapper logs a warning if the codec blocks, and avoids a deadlock if the cache
+ * is opened by a static initializer.
  *
- * <p>While a class is initialized, its lambdas block all other threads. So if a static initializer
- * opens the cache, a spare thread tries the codec on the first value. Until that trial returns,
- * values are left to the initializer, which decodes them {@linkplain #helpUntil while it waits}.
- * Other callers never decode, so their deadlines do not depend on the codec.
+ * <p>While a class is being initialized, any other thread that runs one of its lambdas blocks. If
+ * the codec consists of such lambdas, the initializer and the pool thread would wait for each
+ * other. So if a static initializer opens the cache, a spare thread makes a <em>trial</em>: it
+ * decodes the first value, to see whether the codec works on other threads. Until the trial
+ * returns, the initializer's thread decodes the values {@linkplain #helpUntil while it waits}.
+ * Other callers never decode values themselves, so a blocking codec cannot hold them beyond their
+ * deadlines.
  */
 public final class BackgroundCodec<T> implements Codec<T> {
   private static final Logger log = LoggerFactory.getLogger(BackgroundCodec.class);
@@ -32,12 +36,15 @@ public final class BackgroundCodec<T> implements Codec<T> {
   private final Scheduler scheduler;
   private final Duration warnAfter;
   private final AtomicReference<@Nullable Runnable> pending = new AtomicReference<>();
-  private final Semaphore wakeUps = new Semaphore(0); // of the initializer
+  private final Semaphore wakeUps = new Semaphore(0); // wakes the initializer's thread
   private volatile @Nullable Thread initializer; // null once the trial has returned
   private volatile @Nullable Thread decoding;
-  private boolean hasTrial; // used by decode only
+  private boolean hasTrial; // accessed only by decode
 
-  /** Wraps the codec of a range. To be called by the thread that opens the cache. */
+  /**
+   * Wraps the codec of the cache for {@code range}. Must be called on the thread that opens the
+   * cache, in order to detect a static initializer.
+   */
   public BackgroundCodec(Codec<T> codec, KeyRange range, Scheduler scheduler, Duration warnAfter) {
     this.codec = codec;
     this.range = range;
@@ -104,8 +111,9 @@ public final class BackgroundCodec<T> implements Codec<T> {
   }
 
   /**
-   * Lets the static initializer that has opened the cache decode values until {@code awaited} is
-   * done. Other callers return at once. An interrupt ends the wait, and stays set.
+   * If the calling thread is the static initializer that opened the cache, decodes values on this
+   * thread until {@code awaited} is done or the timeout expires. On any other thread, returns
+   * immediately. An interrupt ends the wait, and the interrupt status stays set.
    *
    * @return what is left of the timeout
    */
@@ -129,7 +137,10 @@ public final class BackgroundCodec<T> implements Codec<T> {
     return Durations.max(left, Duration.ZERO);
   }
 
-  /** Returns the description of a timeout, followed by where the codec is if it is running. */
+  /**
+   * Returns the timeout message {@code timeout}. If the codec is running at the moment, the topmost
+   * stack frame outside the JDK is appended, to show where the codec is stuck.
+   */
   public String explain(String timeout) {
     return Stream.ofNullable(decoding)
         .flatMap(thread -> Stream.of(thread.getStackTrace()))

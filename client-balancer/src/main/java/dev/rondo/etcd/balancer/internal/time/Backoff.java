@@ -3,8 +3,9 @@ package dev.rondo.etcd.balancer.internal.time;
 import java.time.Duration;
 
 /**
- * An exponential backoff: each delay is twice the last one, up to a limit. It is shortened at
- * random, so that clients do not retry in step. Used by one thread at a time.
+ * An exponential backoff with jitter. Each delay is twice the previous one, up to a maximum, and is
+ * then shortened by a random amount so that clients do not all retry at the same time. Not
+ * thread-safe.
  */
 public final class Backoff {
   private final Scheduler scheduler;
@@ -13,12 +14,12 @@ public final class Backoff {
   private final double jitter;
   private Duration next;
 
-  /** Creates a backoff from 20 ms to one second, shortened by up to a quarter. */
+  /** Creates a backoff that grows from 20 ms to 1 s, with up to 25% jitter. */
   public Backoff(Scheduler scheduler) {
     this(scheduler, Duration.ofSeconds(1));
   }
 
-  /** Creates a backoff from 20 ms to {@code max}, shortened by up to a quarter. */
+  /** Creates a backoff that grows from 20 ms to {@code max}, with up to 25% jitter. */
   public Backoff(Scheduler scheduler, Duration max) {
     this(scheduler, Duration.ofMillis(20), max, 0.25);
   }
@@ -26,7 +27,7 @@ public final class Backoff {
   /**
    * Creates a backoff.
    *
-   * @param jitter the largest part by which a delay is shortened, from 0 to 1
+   * @param jitter the largest fraction by which a delay is shortened, from 0 to 1
    */
   public Backoff(Scheduler scheduler, Duration initial, Duration max, double jitter) {
     this.scheduler = scheduler;
@@ -43,7 +44,7 @@ public final class Backoff {
     return shortened(wait);
   }
 
-  /** Returns the longest delay, whatever the next one is. */
+  /** Returns the maximum delay, with jitter. This does not change what {@link #next} returns. */
   public Duration longest() {
     return shortened(max);
   }

@@ -12,33 +12,42 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * How every {@code close()} waits for the release of what it holds in etcd. Safe for use by many
- * threads.
+ * Implements the waiting in all {@code close()} methods. Closing an object such as a lock or a
+ * lease starts a <em>release</em>, which is the request that removes it from etcd, and then waits
+ * for that release by the following rules. Thread-safe.
  *
  * <ul>
- *   <li>An interrupt from before the close is what has asked for it, so it does not end the wait.
- *   <li>An interrupt during the wait leaves it half a second. In both cases the flag stays set.
- *   <li>A release continues when nobody waits for it. The close of the connection would end it, and
- *       so gives it until two seconds after its start.
- *   <li>The release of a lost lock is delayed until the holder has stopped. The close of the
- *       connection allows for that delay too.
+ *   <li>If the thread was interrupted before the close, the close still waits, because that
+ *       interrupt is presumably the reason for closing.
+ *   <li>If the thread is interrupted during the wait, the close waits for at most another 0.5 s. In
+ *       both cases, the interrupt status stays set.
+ *   <li>A release continues even if nobody waits for it. Closing the connection would abort it, so
+ *       the connection first waits until the release has had 2 s since its start.
+ *   <li>The release of a lost lock is delayed until the lock holder has stopped working. Closing
+ *       the connection also allows for that delay.
  * </ul>
  *
- * <p>{@link TaskMonitor} covers the wait for the application's task, which comes first.
+ * <p>If an application's task has to finish before the release starts, {@link TaskMonitor} handles
+ * that earlier wait.
  */
 public final class CloseWait {
-  /** How long the close of a client waits for a release. */
+  /**
+   * Limits how long closing a client waits for one release, counted from the start of the release.
+   */
   public static final Duration AT_CLIENT_CLOSE = Duration.ofSeconds(2);
 
-  /** Limits the wait of a client's close as a whole, including that for delayed releases. */
+  /**
+   * Limits how long closing a client waits for all tracked releases together, including delayed
+   * releases.
+   */
   public static final Duration AT_CLIENT_CLOSE_IN_TOTAL = Duration.ofSeconds(5);
 
   private static final Duration AFTER_INTERRUPT = Duration.ofMillis(500);
 
   /**
-   * A release that has not ended yet.
+   * A release that has not finished yet.
    *
-   * @param delay for how long the release may wait before it sends its request
+   * @param delay the longest time that the release may wait before it sends its request
    * @param atClose see {@link #trackDelayed}
    */
   private record TrackedRelease(
@@ -51,17 +60,22 @@ public final class CloseWait {
     this.scheduler = scheduler;
   }
 
-  /** Notes that a release has started, and returns it. */
+  /**
+   * Registers a release that has just started, so that closing the client waits for it. Returns
+   * {@code release}.
+   */
   public <T> CompletableFuture<T> track(CompletableFuture<T> release) {
     trackDelayed(release, Duration.ZERO, () -> true);
     return release;
   }
 
   /**
-   * Notes a release that first waits for the application's code, for {@code delay} at most.
+   * Like {@link #track}, but for a release that first waits up to {@code delay} for application
+   * code to finish.
    *
-   * @param atClose runs on a thread that closes the client, which may be the thread that the
-   *     release waits for. It returns false if the release cannot continue until the close returns.
+   * @param atClose called on the thread that closes the client, which may be the very thread that
+   *     the release is waiting for. It returns false if the release cannot continue until the close
+   *     has returned, and the close then does not wait for this release.
    */
   public void trackDelayed(CompletableFuture<?> release, Duration delay, BooleanSupplier atClose) {
     var started = new TrackedRelease(release, scheduler.nanoTime(), delay, atClose);
@@ -69,14 +83,18 @@ public final class CloseWait {
     var unused = release.whenComplete((value, failure) -> tracked.remove(started));
   }
 
-  /** Waits for the releases that have just started, but no longer than {@code timeout}. */
+  /**
+   * Waits for the tracked releases that have started recently, but no longer than {@code timeout}.
+   * Called when the client is closed.
+   */
   public void awaitTracked(Duration timeout) {
     long start = scheduler.nanoTime();
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     awaitRecent(release -> true, timeout);
     boolean isNewlyInterrupted = !wasInterrupted && Thread.currentThread().isInterrupted();
     if (!isNewlyInterrupted) {
-      // A closing campaign may have found meanwhile that its task has called System.exit.
+      // Delayed releases may have been added during the first wait: a campaign that is closing may
+      // have found that its task has called System.exit.
       awaitRecent(release -> !release.delay().isZero(), timeout.minus(scheduler.since(start)));
     }
   }
@@ -96,15 +114,20 @@ public final class CloseWait {
         Durations.min(longest, timeout));
   }
 
-  /** Waits until {@code release} has ended in any way, but no longer than {@code timeout}. */
+  /**
+   * Waits until {@code release} has succeeded, failed or been cancelled, but no longer than {@code
+   * timeout}.
+   */
   public void await(Future<?> release, Duration timeout) {
     await(() -> release, timeout, timeout);
   }
 
   /**
-   * Starts a release, and waits for it. An interrupt that its start causes comes during the wait.
+   * Starts a release with {@code begin}, and waits for it. If starting the release interrupts this
+   * thread, that counts as an interrupt during the wait.
    *
-   * @param ifInterrupted replaces the timeout if the thread was interrupted before
+   * @param ifInterrupted the timeout to use instead of {@code timeout} if the thread was already
+   *     interrupted when this method was called
    */
   public void await(Supplier<Future<?>> begin, Duration timeout, Duration ifInterrupted) {
     long start = scheduler.nanoTime();

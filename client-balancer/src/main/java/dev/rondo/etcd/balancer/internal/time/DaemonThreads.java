@@ -5,22 +5,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes daemon threads that take no inheritable thread-local, class loader, group or priority from
- * the caller that happens to need them first.
+ * Creates daemon threads that inherit nothing from the thread that happens to trigger their
+ * creation: no inheritable thread-local values, context class loader, thread group or priority.
  */
 public final class DaemonThreads implements ThreadFactory {
   private final String name;
   private final @Nullable ClassLoader loader;
   private final AtomicInteger number = new AtomicInteger();
 
-  /** Creates a factory whose threads have this name, a number, and this context class loader. */
+  /**
+   * Creates a factory whose threads are named {@code name} followed by a number, and have {@code
+   * loader} as their context class loader.
+   */
   public DaemonThreads(String name, @Nullable ClassLoader loader) {
     this.name = name;
     this.loader = loader;
   }
 
   @Override
-  @SuppressWarnings("ThreadPriorityCheck") // restores the default
+  @SuppressWarnings("ThreadPriorityCheck") // only resets an inherited priority
   public Thread newThread(Runnable task) {
     String numbered = name + "-" + number.incrementAndGet();
     Thread thread = new Thread(rootGroup(), task, numbered, 0, false);
@@ -30,7 +33,10 @@ public final class DaemonThreads implements ThreadFactory {
     return thread;
   }
 
-  /** Any other group may limit the priority, or be interrupted or destroyed by its owner. */
+  /**
+   * Returns the root thread group. Any other group may cap the priority of its threads, or be
+   * interrupted or destroyed by the code that owns it.
+   */
   private static ThreadGroup rootGroup() {
     ThreadGroup group = Thread.currentThread().getThreadGroup();
     try {
@@ -38,7 +44,7 @@ public final class DaemonThreads implements ThreadFactory {
         group = group.getParent();
       }
     } catch (SecurityException e) {
-      // this is the highest group that a security manager allows
+      // A security manager denies access to the parent, so use the highest accessible group.
     }
     return group;
   }

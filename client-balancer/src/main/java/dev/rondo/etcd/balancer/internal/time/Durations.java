@@ -2,21 +2,24 @@ package dev.rondo.etcd.balancer.internal.time;
 
 import java.time.Duration;
 
-/** Compares durations, as {@link Math} does numbers. */
+/** Provides {@code min}, {@code max} and {@code clamp} for durations. */
 public final class Durations {
   private Durations() {}
 
-  /** Returns the shorter one. */
+  /** Returns the shorter of the two durations. */
   public static Duration min(Duration a, Duration b) {
     return a.compareTo(b) <= 0 ? a : b;
   }
 
-  /** Returns the longer one. */
+  /** Returns the longer of the two durations. */
   public static Duration max(Duration a, Duration b) {
     return a.compareTo(b) >= 0 ? a : b;
   }
 
-  /** Returns {@code time} within these limits. If they conflict, {@code most} wins. */
+  /**
+   * Returns {@code time}, limited to the range from {@code least} to {@code most}. If {@code least}
+   * is greater than {@code most}, returns {@code most}.
+   */
   public static Duration clamp(Duration time, Duration least, Duration most) {
     return min(max(time, least), most);
   }

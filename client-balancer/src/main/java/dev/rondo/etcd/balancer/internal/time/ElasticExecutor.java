@@ -8,31 +8,32 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs tasks on one thread for each processor, and on more when tasks have to wait because these
- * threads are blocked. A busy thread takes one task after the other, which is much cheaper than
- * waking a thread for each.
+ * The executor for callbacks, which are usually short but may block. It normally uses at most one
+ * worker thread per CPU core (but may always use two), and adds more workers when tasks have to
+ * wait because the existing workers are blocked. A worker takes one task after another from a
+ * shared queue, which is much cheaper than waking a thread for each task.
  */
 final class ElasticExecutor implements Executor {
-  /** How long a task may wait before more workers start. */
+  /** Limits how long a task waits in the queue before the executor allows more workers. */
   private static final Duration MAX_WAIT = Duration.ofMillis(10);
 
-  /** How many workers may run besides those that are blocked. */
+  /** Limits how many workers may run in addition to the workers that may be blocked. */
   private static final int FREE_WORKERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
   private final Executor threads;
   private final Scheduler scheduler;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger workers = new AtomicInteger();
-  private final AtomicBoolean isStarting = new AtomicBoolean(); // a worker that does not run yet
+  private final AtomicBoolean isStarting = new AtomicBoolean(); // one worker starts at a time
   private final AtomicBoolean isMonitored = new AtomicBoolean();
   private volatile int maxWorkers = FREE_WORKERS;
   private volatile boolean isClosed;
 
   /**
-   * Creates an executor without workers.
+   * Creates an executor that has no workers yet.
    *
-   * @param threads runs each worker on a thread of its own, without a limit
-   * @param scheduler measures how long tasks wait
+   * @param threads runs each worker on its own thread, and must not limit the number of threads
+   * @param scheduler provides the timers that detect waiting tasks
    */
   ElasticExecutor(Executor threads, Scheduler scheduler) {
     this.threads = threads;
@@ -45,16 +46,20 @@ final class ElasticExecutor implements Executor {
     ensureWorkers();
   }
 
-  /** From now on, starts a worker whenever a task would wait, because there are no timers. */
+  /**
+   * Lifts the limit on workers, so that a worker starts whenever a task would have to wait. A
+   * closed scheduler runs no timers, so the executor could not detect blocked workers any more.
+   */
   void close() {
     isClosed = true;
     ensureWorkers();
   }
 
   /**
-   * Starts a worker unless there are enough. It starts the next one itself if tasks are left, so
-   * the caller wakes one thread at most, and a machine without free processors gets no more
-   * threads.
+   * Starts one worker, unless there are enough workers or one is already starting. If tasks are
+   * still queued when the new worker runs, that worker starts the next one. This way, the
+   * submitting thread wakes at most one thread, and a machine with no idle CPU cores gets no
+   * additional threads.
    */
   private void ensureWorkers() {
     if (!isClosed && workers.get() >= maxWorkers) {
@@ -79,18 +84,18 @@ final class ElasticExecutor implements Executor {
     Runnable task = tasks.poll();
     isStarting.set(false);
     if (!tasks.isEmpty()) {
-      run(this::ensureWorkers); // which fails without memory
+      run(this::ensureWorkers); // run() catches an OutOfMemoryError
     }
     while (true) {
       for (; task != null; task = tasks.poll()) {
         run(task);
       }
-      int others = workers.decrementAndGet(); // all of them have a task, on which they may block
+      int others = workers.decrementAndGet(); // each of the others may be blocked in a task
       allow(others + FREE_WORKERS);
       if (tasks.isEmpty()) {
         return;
       }
-      workers.incrementAndGet(); // for a task that was added while this worker still counted
+      workers.incrementAndGet(); // a task arrived while this worker was still counted
       task = tasks.poll();
     }
   }
@@ -107,20 +112,26 @@ final class ElasticExecutor implements Executor {
     } catch (Throwable e) {
       report(e);
     }
-    Thread.interrupted(); // a task must not leave it to the next one
+    Thread.interrupted(); // do not let one task's interrupt affect the next task
   }
 
-  /** Reports an exception as if the task had its own thread. */
+  /**
+   * Passes a task's exception to the uncaught exception handler, as if the task had run on its own
+   * thread.
+   */
   private static void report(Throwable thrown) {
     Thread thread = Thread.currentThread();
     try {
       thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
     } catch (Throwable e) {
-      // out of memory; the worker must go on
+      // Probably out of memory. The worker must continue anyway.
     }
   }
 
-  /** Sends a marker through the queue, to see whether tasks wait for too long. */
+  /**
+   * Adds a marker task to the queue. If no worker has reached the marker after {@link #MAX_WAIT},
+   * tasks are waiting too long, and the limit on workers is raised.
+   */
   private void monitor() {
     if (!isMonitored.get() && isMonitored.compareAndSet(false, true)) {
       Marker marker = new Marker();
@@ -131,7 +142,8 @@ final class ElasticExecutor implements Executor {
 
   private void checkLater(Marker marker) {
     try {
-      // If that is ignored, close() starts workers for the tasks that wait.
+      // A closed scheduler ignores this timer, but then close() starts workers for the waiting
+      // tasks.
       scheduler.after(MAX_WAIT, () -> check(marker));
     } catch (Throwable e) { // out of memory; the next task tries again
       isMonitored.set(false);
@@ -151,7 +163,7 @@ final class ElasticExecutor implements Executor {
     }
   }
 
-  /** A task that shows how far the workers have come. */
+  /** A task that only records that a worker has reached its position in the queue. */
   private static final class Marker implements Runnable {
     private volatile boolean isReached;
 

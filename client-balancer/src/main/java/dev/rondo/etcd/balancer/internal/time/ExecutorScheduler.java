@@ -9,7 +9,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** A scheduler for simulated time. It has no threads: one given executor runs everything. */
+/**
+ * A scheduler for tests and simulations that run on simulated time. It has no threads of its own,
+ * and runs all tasks and timers on the executor that it is given.
+ */
 public class ExecutorScheduler extends Scheduler {
   private final RandomGenerator random;
   private final long start;
@@ -17,8 +20,8 @@ public class ExecutorScheduler extends Scheduler {
   /**
    * Creates a scheduler.
    *
-   * @param timers runs everything, and is shut down at the close
-   * @param clock that of {@code timers}, in nanoseconds
+   * @param timers runs all tasks and timers, and is shut down when this scheduler is closed
+   * @param clock the clock that {@code timers} uses, in nanoseconds
    */
   public ExecutorScheduler(
       ScheduledExecutorService timers, LongSupplier clock, RandomGenerator random) {
@@ -59,7 +62,7 @@ public class ExecutorScheduler extends Scheduler {
     callbacks().execute(task);
   }
 
-  /** Returns at once, because the time does not pass while a thread waits. */
+  /** Returns immediately, because simulated time does not advance while a thread waits. */
   @Override
   public void await(Future<?> future, Duration timeout) throws InterruptedException {
     if (!future.isDone() && Thread.interrupted()) {

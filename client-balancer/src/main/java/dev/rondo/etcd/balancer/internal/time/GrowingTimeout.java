@@ -3,8 +3,9 @@ package dev.rondo.etcd.balancer.internal.time;
 import java.time.Duration;
 
 /**
- * A timeout that doubles each time that it expires, up to a limit. With a fixed one, a server that
- * is only slow would never get to respond. Used for one request at a time.
+ * A timeout that doubles each time it expires, up to a maximum. With a fixed timeout, a server that
+ * is merely slower than the timeout would never get a chance to respond. Use an instance for only
+ * one request at a time.
  */
 public final class GrowingTimeout {
   private final Duration initial;
@@ -22,7 +23,10 @@ public final class GrowingTimeout {
     return current;
   }
 
-  /** Records the end of a request. After one that ended in time, the timeout is the initial one. */
+  /**
+   * Records that a request has finished. The timeout doubles if the request has timed out, and
+   * otherwise returns to its initial value.
+   */
   public void requestEnded(boolean hasExpired) {
     Duration twice = current.multipliedBy(2);
     current = hasExpired ? Durations.min(twice, max) : initial;

@@ -5,12 +5,17 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Notices from late timers that this process has not run. Timers report on the scheduler's thread.
+ * Detects process pauses, such as a long garbage collection, from timers that fire much too late.
+ * The scheduler reports one-time timers to this class, on its timer thread.
  */
 public final class PauseDetector {
+  /** How late a timer must be for the delay to be reported as a process pause. */
   private static final long MIN_PAUSE = Duration.ofSeconds(3).toNanos();
 
-  /** Many timers are late after one pause, and a starved process pauses again and again. */
+  /**
+   * The minimum time between two reports. One pause makes many timers late, and a process that is
+   * starved of CPU pauses again and again.
+   */
   private static final long MIN_INTERVAL = Duration.ofMinutes(1).toNanos();
 
   private volatile Consumer<Duration> listener = pause -> {};
@@ -18,7 +23,10 @@ public final class PauseDetector {
 
   PauseDetector() {}
 
-  /** Sets who is notified of the least length of a pause. */
+  /**
+   * Sets the listener for pauses. The listener receives how late the timer was, which is a lower
+   * bound for the length of the pause.
+   */
   public void setListener(Consumer<Duration> given) {
     listener = given;
   }

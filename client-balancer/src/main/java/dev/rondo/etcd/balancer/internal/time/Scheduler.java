@@ -19,15 +19,16 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The clock, the timers, the random numbers and the threads of one connection. No other class of
- * the client gets them from the JDK. Safe for use by many threads.
+ * Provides the clock, timers, random numbers and threads for one connection. No other class in the
+ * client gets these directly from the JDK, so that the whole client can run on simulated time.
+ * Thread-safe.
  *
- * <p>Tasks and timers run one at a time, and must not block. What may block goes to {@link
- * #callbacks} or {@link #executeBlocking}. After the close, timers are ignored, and tasks still
- * run.
+ * <p>Tasks and timers run one at a time, and must not block. Use {@link #callbacks} or {@link
+ * #executeBlocking} for work that may block. After the scheduler has been closed, it ignores timers
+ * but still runs tasks.
  */
 public abstract class Scheduler implements Executor {
-  /** A connection, which has a scheduler. */
+  /** Implemented by the connection, to give access to its scheduler. */
   public interface Owner {
     /** Returns the scheduler of this connection. */
     Scheduler scheduler();
@@ -44,17 +45,23 @@ public abstract class Scheduler implements Executor {
     this.timers = timers;
   }
 
-  /** Returns a scheduler with threads of its own, on the clock of this machine. */
+  /** Creates a scheduler that has its own threads and uses the system clock. */
   public static Scheduler start() {
     return SystemScheduler.create();
   }
 
-  /** Returns the scheduler of a {@code Connection}; this package cannot depend on that type. */
+  /**
+   * Returns the scheduler of a {@code Connection}. The parameter is an {@code Object} because this
+   * package cannot depend on that type.
+   */
   public static Scheduler of(Object connection) {
     return ((Owner) connection).scheduler();
   }
 
-  /** Returns the reading of a monotonic clock. Only differences have a meaning. */
+  /**
+   * Returns the current reading of a monotonic clock, in nanoseconds. As with {@link
+   * System#nanoTime}, only the difference between two readings is meaningful.
+   */
   public final long nanoTime() {
     return clock.nanoTime();
   }
@@ -64,25 +71,29 @@ public abstract class Scheduler implements Executor {
     return Duration.ofNanos(nanoTime() - nanoTime);
   }
 
-  /** Returns a deadline on this clock. */
+  /** Returns a gRPC deadline that expires {@code nanos} from now on this scheduler's clock. */
   public final Deadline deadline(long nanos) {
     return Deadline.after(nanos, TimeUnit.NANOSECONDS, clock);
   }
 
-  /** Returns the time of day, for people to read. It may jump. */
+  /** Returns the wall-clock time. Use it only for display, because it may jump. */
   public abstract Instant now();
 
-  /** Returns a generator for jitter and choices. Use it at once, and do not keep it. */
+  /**
+   * Returns a random generator for jitter and random choices. Use it immediately and do not store
+   * it, because it may belong to the calling thread.
+   */
   public abstract RandomGenerator random();
 
   /**
-   * Returns a positive number that nobody else has drawn, but for a chance of one in 2^63. Unlike
-   * those of {@link #random}, it differs between copies of one process image.
+   * Returns a random positive ID. The chance that two IDs are equal is one in 2^63. Unlike the
+   * numbers from {@link #random}, these IDs also differ between processes that were cloned from the
+   * same process image.
    */
   public abstract long uniqueId();
 
   /**
-   * Returns the executor for tasks that usually end quickly but may block. It never rejects one.
+   * Returns the executor for tasks that are usually short but may block. It never rejects a task.
    */
   public abstract Executor callbacks();
 
@@ -90,17 +101,21 @@ public abstract class Scheduler implements Executor {
   public abstract void executeBlocking(Runnable task);
 
   /**
-   * Runs a short task on a thread of the connection, and waits for its result even if interrupted.
+   * Runs a short task on one of the connection's threads, and waits for its result even if the
+   * calling thread is interrupted.
    *
-   * <p>For {@code close()} methods that start a call. Netty leaves a thread-local map in each
-   * thread that sends a request, and in the thread that undeploys a web application, that map keeps
-   * the class loader.
+   * <p>{@code close()} methods use this to send their requests. Netty leaves a thread-local map in
+   * each thread that sends a request. If that thread is the one that undeploys a web application,
+   * the map keeps the application's class loader from being garbage collected.
    */
   public <T> T callOnOwnThread(Supplier<T> task) {
     return task.get(); // for a scheduler that has no threads
   }
 
-  /** Blocks until {@code future} is done in any way, but for no longer than {@code timeout}. */
+  /**
+   * Blocks until {@code future} has succeeded, failed or been cancelled, but for no longer than
+   * {@code timeout}. Throws no exception for a failure or a timeout.
+   */
   public abstract void await(Future<?> future, Duration timeout) throws InterruptedException;
 
   /** Blocks as {@link Future#get()} does. */
@@ -109,12 +124,15 @@ public abstract class Scheduler implements Executor {
     return future.get();
   }
 
-  /** Blocks for this time. */
+  /** Blocks the calling thread for the given time on this scheduler's clock. */
   public final void sleep(Duration time) throws InterruptedException {
     await(new CompletableFuture<>(), time);
   }
 
-  /** Runs {@code task} soon; after the close, on the calling thread. */
+  /**
+   * Runs {@code task} on the timer thread as soon as possible. If the scheduler is closed, runs it
+   * on the calling thread instead.
+   */
   @Override
   public final void execute(Runnable task) {
     try {
@@ -124,18 +142,22 @@ public abstract class Scheduler implements Executor {
     }
   }
 
-  /** Returns the executor of {@link #execute}, which rejects tasks after the close. */
+  /**
+   * Returns the executor behind {@link #execute}. Unlike that method, it rejects tasks once the
+   * scheduler is closed.
+   */
   final Executor untilClosed() {
     return timers;
   }
 
-  /** Runs {@code task} after this time. */
+  /** Runs {@code task} on the timer thread after {@code delay}. */
   public final Timer after(Duration delay, Runnable task) {
     return after(Timer.nanos(delay), Runnable::run, task);
   }
 
   /**
-   * Hands {@code task} to {@code executor} after this time. It can be cancelled until it starts.
+   * Submits {@code task} to {@code executor} after {@code nanos}. The returned timer can cancel the
+   * task until the task starts.
    */
   public final Timer after(long nanos, Executor executor, Runnable task) {
     Timer timer = new Timer(executor, task);
@@ -143,14 +165,14 @@ public abstract class Scheduler implements Executor {
     try {
       timer.setAlarm(timers.schedule(() -> fire(timer, dueAt), nanos, TimeUnit.NANOSECONDS));
     } catch (RejectedExecutionException closed) {
-      // ignored, like the timers that were set before the close
+      // The scheduler is closed. Drop this timer, like the timers that were pending at the close.
     }
     return timer;
   }
 
   private void fire(Timer timer, long dueAt) {
     long now = nanoTime();
-    timer.fire(); // first, because the rest may fail without memory
+    timer.fire(); // first, because the next line may fail if the heap is full
     pauses.timerFired(now, now - dueAt);
   }
 
@@ -162,7 +184,7 @@ public abstract class Scheduler implements Executor {
     return closeWait;
   }
 
-  /** Runs {@code task} after this time, unless {@code awaited} ends before. */
+  /** Runs {@code task} after {@code nanos}, unless {@code awaited} completes first. */
   public final void unlessDone(CompletableFuture<?> awaited, long nanos, Runnable task) {
     if (!awaited.isDone()) {
       Timer timer = after(nanos, Runnable::run, task);
@@ -170,7 +192,10 @@ public abstract class Scheduler implements Executor {
     }
   }
 
-  /** Runs {@code task} after this time or at the close, for a pause whose end a caller awaits. */
+  /**
+   * Runs {@code task} after {@code delay} or when the scheduler is closed, whichever comes first.
+   * Use this method if a caller is waiting for the task, and would hang if the timer were dropped.
+   */
   public final void afterOrAtClose(Duration delay, Runnable task) {
     Timer atClose = new Timer(Runnable::run, task);
     dueAtClose.add(atClose);
@@ -187,7 +212,10 @@ public abstract class Scheduler implements Executor {
     }
   }
 
-  /** Hands {@code task} to {@code executor} after each interval, until the timer is cancelled. */
+  /**
+   * Submits {@code task} to {@code executor} repeatedly, with {@code interval} between the
+   * submissions, until the returned timer is cancelled.
+   */
   public final Timer every(Duration interval, Executor executor, Runnable task) {
     Timer timer = new Timer(executor, task);
     long nanos = Timer.nanos(interval);
@@ -195,17 +223,20 @@ public abstract class Scheduler implements Executor {
       timer.setAlarm(
           timers.scheduleWithFixedDelay(timer::fire, nanos, nanos, TimeUnit.NANOSECONDS));
     } catch (RejectedExecutionException closed) {
-      // ignored, like the timers that were set before the close
+      // The scheduler is closed. Drop this timer, like the timers that were pending at the close.
     }
     return timer;
   }
 
-  /** Returns whether timers are ignored. */
+  /** Returns whether the scheduler has been closed, and therefore ignores timers. */
   public final boolean isClosed() {
     return timers.isShutdown();
   }
 
-  /** Drops all timers, and ends each thread as soon as it is idle. */
+  /**
+   * Drops all pending timers, except that the tasks of {@link #afterOrAtClose} run now. Each of the
+   * scheduler's threads terminates as soon as it is idle.
+   */
   public void close() {
     timers.shutdown();
     List.copyOf(dueAtClose).forEach(this::fireOnce);

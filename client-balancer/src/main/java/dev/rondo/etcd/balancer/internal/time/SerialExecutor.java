@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one at a time and in order, so that state that only the tasks use needs no lock.
- * Exceptions are logged, and do not stop later tasks. Also used to call the application's
- * listeners.
+ * Runs tasks one at a time and in order, so that state that only these tasks access needs no lock.
+ * An exception from a task is logged, and does not stop later tasks. The client also uses this
+ * class to call the application's listeners.
  *
- * <p>Tasks run on the underlying executor. If that rejects them, they run on the submitting thread,
- * so that no task is lost.
+ * <p>Tasks run on an underlying executor. If that executor rejects them, they run on the submitting
+ * thread, so that no task is lost.
  */
 public final class SerialExecutor implements Executor {
   private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
@@ -24,7 +24,7 @@ public final class SerialExecutor implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  /** Creates an executor for tasks of the client, which run on {@code executor}. */
+  /** Creates an executor for the client's own tasks, which run on {@code executor}. */
   public SerialExecutor(Executor executor) {
     this(executor, "a task");
   }
@@ -39,7 +39,7 @@ public final class SerialExecutor implements Executor {
     this.name = name;
   }
 
-  /** Runs {@code task} on the executor. */
+  /** Queues {@code task} to run on the underlying executor. */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
@@ -54,8 +54,9 @@ public final class SerialExecutor implements Executor {
   }
 
   /**
-   * Runs {@code task} on the calling thread after the pending ones, unless another thread is
-   * already running tasks and takes it as well.
+   * Queues {@code task}, and runs all queued tasks on the calling thread. If tasks are already
+   * being run, this method returns immediately, and the thread that is running them also runs
+   * {@code task}.
    */
   public void executeInline(Runnable task) {
     tasks.add(task);
@@ -63,13 +64,14 @@ public final class SerialExecutor implements Executor {
   }
 
   private void drain(boolean isOnExecutor) {
-    // Checks again for a task that was added after the last poll, while isRunning was still set.
+    // The outer loop picks up a task that was added after the last poll but while isRunning was
+    // still set.
     while (!tasks.isEmpty() && isRunning.compareAndSet(false, true)) {
       try {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           run(task);
           if (isOnExecutor) {
-            Thread.interrupted(); // a task must not leave it to the next one
+            Thread.interrupted(); // do not let one task's interrupt affect the next task
           }
         }
       } finally {

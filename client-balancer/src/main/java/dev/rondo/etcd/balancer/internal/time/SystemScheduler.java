@@ -25,10 +25,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The scheduler of a real connection: a thread for timers, and a pool for tasks that may block.
+ * The scheduler for a real connection. It has one thread for timers and a thread pool for tasks
+ * that may block.
  *
- * <p>The pool never rejects a task, not even after the close, because callers must still be
- * notified of the calls that end then. If no thread can be created, it retries.
+ * <p>The pool never rejects a task, even after the scheduler has been closed, because callers must
+ * still be notified of the calls that fail during the close. If the JVM cannot create a thread for
+ * a task, the scheduler tries again later.
  */
 final class SystemScheduler extends Scheduler {
 
@@ -37,23 +39,28 @@ final class SystemScheduler extends Scheduler {
 
   private final ThreadPoolExecutor pool;
   private final ElasticExecutor shared;
-  private final Queue<Runnable> unstarted = new ConcurrentLinkedQueue<>(); // for lack of a thread
+  private final Queue<Runnable> unstarted = new ConcurrentLinkedQueue<>(); // waiting for a thread
 
-  /** Creates the threads of a connection, with its number and the caller's context class loader. */
+  /**
+   * Creates the scheduler for a new connection. Its threads have the connection's sequence number
+   * in their names, and use the calling thread's context class loader.
+   */
   static SystemScheduler create() {
     String name = "rondo-" + CONNECTIONS.incrementAndGet();
     var timers = new ScheduledThreadPoolExecutor(1);
     ThreadFactory threads = daemons(name + "-timer");
     timers.setThreadFactory(worker -> threads.newThread(() -> runTimers(timers, worker)));
     timers.setRemoveOnCancelPolicy(true);
-    timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // those that are due still run
-    timers.prestartCoreThread(); // later it may be impossible to create one
+    timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // overdue timers still run
+    timers.prestartCoreThread(); // creating a thread may be impossible later
     return new SystemScheduler(name, timers);
   }
 
   /**
-   * Runs the thread for timers. A full heap may end it while it waits, and then the executor cannot
-   * make another one either. So this one stays until it has a successor.
+   * The body of the timer thread. If the heap is full, an {@link OutOfMemoryError} may hit this
+   * thread while it waits for the next timer, and the executor then cannot create a replacement
+   * either. So this thread keeps trying to start a replacement, and terminates only when it has
+   * succeeded.
    */
   private static void runTimers(ThreadPoolExecutor timers, Runnable worker) {
     try {
@@ -66,7 +73,9 @@ final class SystemScheduler extends Scheduler {
     }
   }
 
-  /** Starts the thread for timers if it is missing; returns false if there is no memory for it. */
+  /**
+   * Starts a timer thread if there is none. Returns false if there is not enough memory to do so.
+   */
   private static boolean tryStartThread(ThreadPoolExecutor timers) {
     try {
       timers.prestartCoreThread();
@@ -77,7 +86,8 @@ final class SystemScheduler extends Scheduler {
   }
 
   private SystemScheduler(String name, ScheduledExecutorService timers) {
-    super(Deadline.getSystemTicker(), timers); // interceptors may compare deadlines with their own
+    // Use gRPC's own ticker, because interceptors may compare our deadlines with theirs.
+    super(Deadline.getSystemTicker(), timers);
     pool =
         new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), daemons(name));
@@ -108,7 +118,7 @@ final class SystemScheduler extends Scheduler {
     try {
       future.get(Timer.nanos(timeout), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | CancellationException | TimeoutException e) {
-      // the caller looks at the future
+      // The caller checks the state of the future itself.
     }
   }
 
@@ -121,7 +131,7 @@ final class SystemScheduler extends Scheduler {
   public void executeBlocking(Runnable task) {
     try {
       pool.execute(task);
-    } catch (OutOfMemoryError e) { // no thread can be made
+    } catch (OutOfMemoryError e) { // the JVM cannot create a thread
       unstarted.add(task);
       later(() -> retry(task));
     }
@@ -132,13 +142,17 @@ final class SystemScheduler extends Scheduler {
     CompletableFuture<T> result;
     try {
       result = CompletableFuture.supplyAsync(task, pool);
-    } catch (OutOfMemoryError e) { // no thread can be made
+    } catch (OutOfMemoryError e) { // the JVM cannot create a thread
       return task.get();
     }
     return result.join();
   }
 
-  /** Prefers a timer, whose thread exists. That of the JDK may not start either. */
+  /**
+   * Schedules another try to start a thread. This uses the scheduler's timer thread, which already
+   * exists. The JDK's delayed executor is only the fallback after the close, because it may be
+   * unable to start its own thread too.
+   */
   private void later(Runnable retry) {
     after(Duration.ofMillis(RETRY_MILLIS), retry);
     if (isClosed()) {
@@ -158,14 +172,18 @@ final class SystemScheduler extends Scheduler {
     super.close();
     shared.close();
     pool.setKeepAliveTime(0, TimeUnit.SECONDS);
-    List.copyOf(unstarted).forEach(this::retry); // their timers were cancelled
+    List.copyOf(unstarted).forEach(this::retry); // the close has cancelled their retry timers
   }
 
-  /** A class of its own, so that the JDK's security providers are loaded at the first use. */
+  /**
+   * A holder class, so that the JDK's security providers are not loaded until the first unique ID
+   * is needed.
+   */
   private static final class Entropy {
     /**
-     * Asks the operating system. Copies of one process image (CRaC, SnapStart, a cloned VM) share
-     * the state of any generator that lives in the heap, and would draw the same numbers.
+     * Gets its randomness from the operating system. Processes that are cloned from one image
+     * (CRaC, SnapStart, a cloned VM) share the state of any generator that lives in the heap, and
+     * would all generate the same numbers.
      */
     static final SecureRandom SOURCE = new SecureRandom();
   }

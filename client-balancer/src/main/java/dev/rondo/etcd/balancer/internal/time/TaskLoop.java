@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the tasks and timers of one owner one at a time, so that its state needs no lock. They run
- * on the connection's scheduler, and must not block.
+ * Runs the tasks and timers of one component one at a time, so that the component's state needs no
+ * lock. The tasks run on the connection's scheduler, and must not block.
  */
 public final class TaskLoop implements Executor {
   private final Scheduler scheduler;
@@ -14,17 +14,19 @@ public final class TaskLoop implements Executor {
   private final Runnable ifShutDown;
 
   /**
-   * Creates a loop.
+   * Creates a loop that runs on the scheduler's timer thread.
    *
-   * @param ifShutDown called in place of starting a timer once the connection is closed, which may
-   *     have been before the owner was created
+   * @param ifShutDown called whenever a task tries to start a timer after the connection has been
+   *     closed, because that timer will never fire. The connection may have been closed even before
+   *     the loop's owner was created.
    */
   public TaskLoop(Scheduler scheduler, Runnable ifShutDown) {
     this(scheduler, scheduler.untilClosed(), true, ifShutDown);
   }
 
   /**
-   * Returns a loop whose tasks and timers run on the scheduler's pool, and delay no other timer.
+   * Returns a loop whose tasks and timers run on the scheduler's thread pool instead of its timer
+   * thread, so that they do not delay other timers.
    */
   public static TaskLoop onPool(Scheduler scheduler) {
     return new TaskLoop(scheduler, scheduler.callbacks(), false, () -> {});
@@ -48,12 +50,16 @@ public final class TaskLoop implements Executor {
     tasks.executeInline(task);
   }
 
-  /** Runs {@code task} after this time. To be called by a task. */
+  /**
+   * Runs {@code task} in this loop after {@code delay}. Must be called from a task of this loop.
+   */
   public Timer after(Duration delay, Runnable task) {
     return after(Timer.nanos(delay), task);
   }
 
-  /** Runs {@code task} after this time. To be called by a task. */
+  /**
+   * Runs {@code task} in this loop after {@code nanos}. Must be called from a task of this loop.
+   */
   public Timer after(long nanos, Runnable task) {
     if (scheduler.isClosed()) {
       ifShutDown.run();

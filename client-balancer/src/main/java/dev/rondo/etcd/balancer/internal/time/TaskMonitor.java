@@ -9,11 +9,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Follows a task of the application that was asked to end, and reports one that takes too long.
+ * Monitors an application's task that has been asked to stop, such as the leader's task in a leader
+ * election, and reports the task if it takes too long.
  *
- * <p>It also finds a task that has called {@code System.exit}. That call waits for the shutdown
- * hooks and never returns, so a hook that waited for the task would keep the JVM alive for good.
- * Only the thread's stack shows that call.
+ * <p>The monitor also detects that the task has called {@code System.exit}. That method waits for
+ * the shutdown hooks and never returns, so a hook that waited for the task would keep the JVM alive
+ * forever. The only way to detect the call is to inspect the thread's stack.
  */
 public final class TaskMonitor {
   private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -28,9 +29,10 @@ public final class TaskMonitor {
   private volatile boolean wasReported;
 
   /**
-   * Creates a monitor, whose time runs from now.
+   * Creates a monitor. The time limit starts now.
    *
-   * @param onOverdue gets the name and the stack of the thread, once, after {@code limit}
+   * @param onOverdue called once if the task is still running after {@code limit}, with the
+   *     thread's name and stack trace
    */
   public TaskMonitor(
       Scheduler scheduler, Thread thread, Duration limit, Consumer<String> onOverdue) {
@@ -41,24 +43,28 @@ public final class TaskMonitor {
     this.start = scheduler.nanoTime();
   }
 
-  /** Returns whether the thread is in {@code System.exit}. Cheap until the JVM shuts down. */
+  /**
+   * Returns whether the thread is inside {@code System.exit}. This is cheap in normal operation,
+   * because the stack is inspected only while the JVM is shutting down.
+   */
   public static boolean hasCalledExit(Thread thread) {
     return isShuttingDown() && isExit(List.of(thread.getStackTrace()));
   }
 
   private static boolean isShuttingDown() {
     try {
-      Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // which is no hook
+      // no-op, throws during shutdown
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
       return false;
-    } catch (IllegalStateException | SecurityException e) { // the latter leaves it to the stack
+    } catch (IllegalStateException | SecurityException e) { // if denied, check the stack anyway
       return true;
     }
   }
 
   /**
-   * Follows the task in the background for as long as it {@code isRunning}.
+   * Monitors the task in the background for as long as {@code isRunning} returns true.
    *
-   * @return completes if the task calls {@code System.exit}
+   * @return a future that completes if the task calls {@code System.exit}
    */
   public CompletableFuture<Void> follow(BooleanSupplier isRunning) {
     checkLater(isRunning);
@@ -66,8 +72,9 @@ public final class TaskMonitor {
   }
 
   /**
-   * Waits for the end of the thread, and preserves interrupts. Returns false if it has called
-   * {@code System.exit} instead.
+   * Waits for the thread to terminate. An interrupt does not end the wait, and the interrupt status
+   * is preserved. Returns true if the thread has terminated, and false if it has called {@code
+   * System.exit} instead.
    */
   public boolean join() {
     boolean isInterrupted = false;
@@ -85,7 +92,7 @@ public final class TaskMonitor {
   }
 
   private void checkLater(BooleanSupplier isRunning) {
-    if (scheduler.isClosed()) { // a hook may close the client first, which ends its timers
+    if (scheduler.isClosed()) { // a shutdown hook may have closed the client, so timers do not run
       scheduler.executeBlocking(() -> checkUntilEnd(isRunning));
       return;
     }
@@ -112,17 +119,22 @@ public final class TaskMonitor {
     return wasReported ? OVERDUE_INTERVAL : INTERVAL;
   }
 
-  /** Returns whether the task still works. */
+  /**
+   * Returns whether the task is still running and has not called {@code System.exit}. Reports the
+   * task if it is overdue.
+   */
   private boolean check(BooleanSupplier isRunning) {
     List<StackTraceElement> stack = List.of(thread.getStackTrace());
-    if (!isRunning.getAsBoolean()) { // afterwards, or the stack could be that of a later task
+    if (!isRunning.getAsBoolean()) { // check after taking the stack, which might be a later task's
       return false;
     }
     if (isExit(stack)) {
       exit.complete(null);
       return false;
     }
-    boolean isJoining = isIn(stack, TaskMonitor.class.getName(), "join"); // which reports better
+    // If this task is waiting in join() for another task, the other task's monitor gives the more
+    // useful report.
+    boolean isJoining = isIn(stack, TaskMonitor.class.getName(), "join");
     if (!wasReported && !isJoining && scheduler.since(start).compareTo(limit) >= 0) {
       wasReported = true;
       onOverdue.accept(

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A delayed task of a {@link Scheduler}. It can be cancelled until it starts, even if its delay is
- * over and it waits for other tasks of its executor. Safe for use by many threads.
+ * A task that a {@link Scheduler} runs after a delay. The task can be cancelled until it starts,
+ * even if its delay has passed and it is already queued in its executor. Thread-safe.
  */
 public final class Timer {
   private static final Logger log = LoggerFactory.getLogger(Timer.class);
@@ -20,7 +20,7 @@ public final class Timer {
 
   private final Executor executor;
   private final Runnable task;
-  private final Runnable start = this::run; // made now, because there may be no memory later
+  private final Runnable start = this::run; // allocated now, in case the heap is full later
   private final AtomicBoolean isDue = new AtomicBoolean();
   private volatile @Nullable Future<?> alarm;
   private volatile boolean isCancelled;
@@ -38,21 +38,24 @@ public final class Timer {
   void fire() {
     try {
       handOver();
-    } catch (RuntimeException | Error e) { // nobody looks at the alarm
+    } catch (RuntimeException | Error e) { // the scheduled future would swallow it
       report(e);
     }
   }
 
-  /** Never throws, because that would end a periodic timer. */
+  /** Logs a failure. Never throws, because an exception would stop a periodic timer permanently. */
   private static void report(Throwable failure) {
     try {
       log.warn("a timer failed: the client could not start or run a scheduled task", failure);
     } catch (RuntimeException | Error e) {
-      // with a full heap, logging fails too
+      // If the heap is full, logging fails too.
     }
   }
 
-  /** Gives the task to the executor. If the heap is full, that is repeated until it is not. */
+  /**
+   * Submits the task to the executor. If that fails because the heap is full, keeps retrying until
+   * it succeeds.
+   */
   private void handOver() {
     isDue.set(true);
     while (true) {
@@ -74,7 +77,9 @@ public final class Timer {
     }
   }
 
-  /** Waits for a moment without using memory. Throws {@code failure} if it is interrupted. */
+  /**
+   * Sleeps briefly without allocating memory. If the thread is interrupted, throws {@code failure}.
+   */
   static void pauseAfter(OutOfMemoryError failure) {
     try {
       Thread.sleep(FULL_HEAP_PAUSE_MILLIS);
@@ -89,7 +94,7 @@ public final class Timer {
     return TimeUnit.NANOSECONDS.convert(duration);
   }
 
-  /** Cancels {@code timer}, if there is one. */
+  /** Cancels {@code timer}, unless it is null. */
   public static void stop(@Nullable Timer timer) {
     if (timer != null) {
       timer.cancel();
