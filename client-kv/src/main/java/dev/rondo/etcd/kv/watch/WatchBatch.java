@@ -24,7 +24,7 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
   public WatchBatch {
     events = List.copyOf(events);
     if (events.isEmpty()) {
-      throw new IllegalArgumentException("a batch must have at least one event, had none");
+      throw new IllegalArgumentException("a batch must have at least one event");
     }
   }
 

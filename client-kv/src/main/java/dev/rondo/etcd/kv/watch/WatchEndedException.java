@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class WatchEndedException extends EtcdException {
   private static final long serialVersionUID = 1L;
 
+  private static final String RESYNC_ADVICE =
+      "Read the range again and watch from there, or use resyncWhenCompacted() or a cache";
+
   private final transient WatchEnd end;
 
   private WatchEndedException(
@@ -35,26 +38,34 @@ public final class WatchEndedException extends EtcdException {
   @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static WatchEndedException of(WatchEnd end) {
     if (end instanceof WatchEnd.Compacted compacted) {
-      String detail = "revisions before " + compacted.revision() + " are compacted";
+      String detail =
+          "revisions before "
+              + compacted.revision()
+              + " are compacted, so the watch cannot continue. "
+              + RESYNC_ADVICE;
       return new WatchEndedException(end, Code.COMPACTED, null, detail, null);
     }
     if (end instanceof WatchEnd.StoreReplaced replaced) {
       String detail =
-          "the store was replaced, as by a restore, and is at revision " + replaced.revision();
+          "the store was replaced, for example by a restore from a backup, and is at revision "
+              + replaced.revision()
+              + ". "
+              + RESYNC_ADVICE;
       return new WatchEndedException(end, Code.COMPACTED, null, detail, null);
     }
     if (end instanceof WatchEnd.TooLarge tooLarge) {
       String detail =
-          "the next message is larger than maxResponseBytes; revision "
+          "the next message is larger than maxResponseBytes, so the watch cannot continue at"
+              + " revision "
               + tooLarge.revision()
-              + " comes next";
+              + ". Raise maxResponseBytes";
       return new WatchEndedException(end, Code.RESPONSE_TOO_LARGE, null, detail, null);
     }
     if (end instanceof WatchEnd.Refused refused) {
       EtcdException failure = refused.failure();
       String where = failure.endpoint().orElse(null);
       return new WatchEndedException(
-          end, failure.code(), where, "it was refused: " + failure.reason(), failure);
+          end, failure.code(), where, "etcd rejected the watch: " + failure.reason(), failure);
     }
     return new WatchEndedException(end, Code.CLOSED, null, "the client was closed", null);
   }

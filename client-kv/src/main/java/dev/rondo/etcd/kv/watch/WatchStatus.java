@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.watch;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
 
@@ -64,6 +65,12 @@ public record WatchStatus(
   public String toString() {
     return "WatchStatus[state=%s, revision=%s, bufferedEvents=%s, bufferedBytes=%s, bufferedFor=%s, inactiveFor=%s, staleness=%s]"
         .formatted(
-            state, revision, bufferedEvents, bufferedBytes, bufferedFor, inactiveFor, staleness);
+            state,
+            revision,
+            bufferedEvents,
+            bufferedBytes,
+            DurationText.rounded(bufferedFor),
+            DurationText.rounded(inactiveFor),
+            DurationText.rounded(staleness));
   }
 }

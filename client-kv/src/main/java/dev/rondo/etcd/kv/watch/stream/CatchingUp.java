@@ -137,7 +137,8 @@ final class CatchingUp {
         watch.failed(
             failure instanceof EtcdException known
                 ? known
-                : stream.failure(Code.CANCELLED, "the history could not be checked"));
+                : stream.failure(
+                    Code.CANCELLED, "cannot check whether the watch's revisions were compacted"));
       }
     }
     release(placements);

@@ -360,7 +360,7 @@ final class ResumableWatch {
       end(reason);
       return;
     }
-    log.debug("a watch missed changes and reads its range again: {}", reason);
+    log.debug("a watch has missed changes; reading its range again: {}", reason);
     if (!options.isCurrentFirst()) {
       attempts.handOut();
     }

@@ -56,7 +56,10 @@ final class RevisionAssembler {
       }
       if (revision < last) {
         throw malformed.apply(
-            "it sent revision " + change.revision() + " where " + last + " was next");
+            "the server sent an event out of order: expected revision "
+                + last
+                + " or later, but got "
+                + change.revision());
       }
       if (revision > last
           && pending.size() >= watch.options().bufferEvents()

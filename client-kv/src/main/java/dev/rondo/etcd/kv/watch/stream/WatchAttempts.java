@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -57,7 +58,7 @@ final class WatchAttempts {
 
   private EtcdException notCreatedWithin(Duration limit) {
     String operation = Rpcs.Watch.STREAM.operation();
-    String detail = "the watch was not created within " + limit;
+    String detail = "the watch was not created within " + DurationText.of(limit);
     EtcdException late = calls.timedOut(operation, WriteOutcome.NOT_APPLIED, detail, lastFailure);
     if (lastFailure != null && tokenRenewals.wasNewTokenRefused() && !calls.hasAcceptedPassword()) {
       late =

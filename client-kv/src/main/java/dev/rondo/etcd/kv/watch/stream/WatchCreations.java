@@ -94,7 +94,8 @@ final class WatchCreations {
       results.add(new Result(expected, response));
     } else if (requested.isEmpty() || (usesRequestedIds && id >= 0)) {
       throw MalformedResponse.exception(
-          Rpcs.Watch.STREAM.operation(), "it created watch " + id + ", which was not requested");
+          Rpcs.Watch.STREAM.operation(),
+          "the server created watch " + id + ", which the client had not requested");
     } else if (id >= 0) {
       results.add(new Result(takeRequested().get(0), response)); // there is only one
     } else {

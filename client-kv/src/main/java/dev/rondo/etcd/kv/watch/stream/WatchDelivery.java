@@ -124,8 +124,9 @@ final class WatchDelivery {
       to.onBatch(batch);
     } catch (Throwable e) {
       log.warn(
-          "the listener of a watch failed at a batch with the revisions {} to {}, and may have"
-              + " skipped some of its {} events; forEachEvent goes on after a failure",
+          "the listener of a watch failed on the batch with revisions {} to {}, and may have"
+              + " skipped some of its {} events; use forEachEvent, which continues with the next"
+              + " event after an exception",
           batch.events().get(0).revision(),
           batch.revision(),
           batch.events().size(),
@@ -154,17 +155,15 @@ final class WatchDelivery {
   private void reportUnhandled(WatchEnd reason) {
     WatchEndedException ended = WatchEndedException.of(reason);
     String warning =
-        "the watch of %s has ended, and delivers no more changes: %s; %s"
-            .formatted(keys, ended.reason(), cure(reason));
+        "the watch of %s has ended, and delivers no more changes: %s%s"
+            .formatted(keys, ended.reason(), extraAdvice(reason));
     calls.reportUnhandledEnd("watch", ended.code(), warning);
   }
 
-  private static String cure(WatchEnd reason) {
-    if (reason instanceof WatchEnd.Refused) {
-      return "watch again in onEnd, or use a cache with keepTrying()";
-    }
-    return reason instanceof WatchEnd.TooLarge
-        ? "raise maxResponseBytes"
-        : "a watch with resyncWhenCompacted() or a cache would read the range again and go on";
+  /** For all reasons other than a rejection, the exception message already says what to do. */
+  private static String extraAdvice(WatchEnd reason) {
+    return reason instanceof WatchEnd.Refused
+        ? "; start a new watch in onEnd, or use a cache with keepTrying()"
+        : "";
   }
 }

@@ -186,7 +186,8 @@ final class WatchManager implements AutoCloseable {
    *     stay then. Otherwise they move as well, because the stream may be stuck.
    */
   void creationsTimedOut(WatchStream stream, List<ResumableWatch> late, boolean isAlive) {
-    EtcdException failure = stream.failure(Code.DEADLINE_EXCEEDED, "no watch was created in time");
+    EtcdException failure =
+        stream.failure(Code.DEADLINE_EXCEEDED, "the member did not create the watch in time");
     oversizedMessages.isolate(late);
     if (isAlive) {
       avoid(stream);
@@ -264,11 +265,13 @@ final class WatchManager implements AutoCloseable {
       isStaleLogged = true;
       staleLoggedAt = OptionalLong.of(now());
       log.warn(
-          "watches and caches may be out of date: no member confirms in time that it is current; they stay at {}",
+          "watches and caches may be out of date: no member has confirmed in time that it is up to"
+              + " date, so they stay on {}. Check whether the cluster has a quorum, and whether the"
+              + " network link is saturated",
           changed.where());
     } else if (!isAnyStale && isStaleLogged) {
       isStaleLogged = false;
-      log.info("watches and caches are served by {}, which is not stale", changed.where());
+      log.info("watches and caches are no longer stale, and are served by {}", changed.where());
     }
   }
 
@@ -281,7 +284,8 @@ final class WatchManager implements AutoCloseable {
     RestoreDetector.StorePosition now = calls.history().latest();
     log.warn(
         "the store was replaced, for example by a restore from a backup, and is at revision {};"
-            + " watches end or resync, and caches reload",
+            + " caches and watches with resyncWhenCompacted() read their ranges again, and other"
+            + " watches end",
         now.revision());
     List.copyOf(watches).forEach(watch -> watch.storeReplaced(now));
   }

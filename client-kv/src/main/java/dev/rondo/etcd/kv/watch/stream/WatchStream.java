@@ -380,7 +380,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   private void requireKnown(long id) {
     if (id < lowestId || id > highestId || creations.isRequested(id)) {
-      throw malformed("it sent a message for watch " + id + ", which it had not created");
+      throw malformed("the server sent a message for watch " + id + ", which it had not created");
     }
   }
 
@@ -391,10 +391,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private void createResponseReceived(WatchResponse response) {
     long id = response.getWatchId();
     if (id < 0 && !response.getCanceled()) {
-      throw malformed("it created a watch without an id");
+      throw malformed("the server created a watch without an ID");
     }
     if (created.containsKey(id)) {
-      throw malformed("it created watch " + id + " twice");
+      throw malformed("the server created watch " + id + " twice");
     }
     List<WatchCreations.Result> results = creations.received(response);
     change(State.HELD_UP, State.OPEN);
@@ -452,7 +452,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     Code code = reason.isEmpty() ? Code.CANCELLED : Code.of(2, reason);
     watch.refused(
         this,
-        failure(code, reason.isEmpty() ? "the server cancelled it" : Advice.addTo(reason, code)));
+        failure(
+            code,
+            reason.isEmpty() ? "the server cancelled the watch" : Advice.addTo(reason, code)));
   }
 
   /** Called when the stream has run for a while without an oversized message. */

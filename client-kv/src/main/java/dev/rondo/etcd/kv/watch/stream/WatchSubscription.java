@@ -55,7 +55,9 @@ final class WatchSubscription implements Flow.Subscription {
   @Override
   public void request(long batches) {
     if (batches < 1) {
-      fail(new IllegalArgumentException("request must be at least 1 (rule 3.9), was " + batches));
+      fail(
+          new IllegalArgumentException(
+              "request must be at least 1 (Reactive Streams rule 3.9), but was " + batches));
       watch.close(); // ends a delivery that is running
       return;
     }

@@ -76,7 +76,7 @@ record WatchedRange(
   /** Converts an event. */
   static WatchEvent.Change change(Namespace namespace, Event event) {
     if (!event.hasKv()) {
-      throw MalformedResponse.exception(OPERATION, "an event has no key");
+      throw MalformedResponse.exception(OPERATION, "the server sent an event without a key");
     }
     Optional<KeyValue> prevKv =
         event.hasPrevKv() ? Optional.of(keyValue(namespace, event.getPrevKv())) : Optional.empty();
@@ -88,7 +88,8 @@ record WatchedRange(
               Wire.revision(event.getKv().getModRevision()),
               prevKv);
       case UNRECOGNIZED ->
-          throw MalformedResponse.exception(OPERATION, "an event is neither a put nor a delete");
+          throw MalformedResponse.exception(
+              OPERATION, "the server sent an event that is neither a put nor a delete");
     };
   }
 
