@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /** Encodes passwords for requests without leaving extra copies of them in memory. */
 public final class Passwords {
-  private static final int LONGEST_LETTER = 3; // most UTF-8 bytes for one char
+  private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
 
   private Passwords() {}
 
@@ -22,7 +22,7 @@ public final class Passwords {
     if (password.length == 0) {
       throw new IllegalArgumentException("password must have at least one character, was empty");
     }
-    byte[] space = new byte[Math.multiplyExact(password.length, LONGEST_LETTER)];
+    byte[] space = new byte[Math.multiplyExact(password.length, MAX_UTF8_BYTES_PER_CHAR)];
     try {
       ByteBuffer encoded = ByteBuffer.wrap(space);
       if (UTF_8.newEncoder().encode(CharBuffer.wrap(password), encoded, true).isError()) {
