@@ -18,13 +18,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tracks etcd's alarms, logs their changes, and marks corrupt members so that reads avoid them.
+ * Tracks etcd's alarms, logs when an alarm is raised or cleared, and marks corrupt members so that
+ * reads avoid them.
  *
- * <p>A corrupt member answers reads normally, so the client has to poll. It reads the alarms from
- * the member status, because etcd's own request for the alarm list writes to the Raft log. Each
- * member reports the alarms of the whole cluster. A lagging member may not know of a new alarm yet,
- * so an alarm counts while any connected member reports it. But a member without a leader may have
- * missed the end of an alarm, so its report counts only if no member has a leader.
+ * <p>A corrupt member answers reads normally, so the client has to poll for alarms. It takes them
+ * from the members' status responses, because etcd's dedicated request for the alarm list writes to
+ * the Raft log.
+ *
+ * <p>Each member reports the alarms of the whole cluster, but the reports can differ:
+ *
+ * <ul>
+ *   <li>A lagging member may not know of a new alarm yet. So an alarm counts as active while any
+ *       connected member reports it.
+ *   <li>A member without a leader may not know that an alarm has been cleared. So its report is
+ *       ignored, unless no connected member has a leader.
+ * </ul>
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -32,21 +40,26 @@ public final class AlarmMonitor {
   private static final Logger log = ConnectionLog.get();
 
   /**
-   * Prefers a healthy member, and among those the least loaded one. On a saturated cluster, extra
-   * requests to a random member would lengthen its queue until all clients avoid it as slow.
+   * The order of preference for the member to poll: healthy voting members first, then the member
+   * with the lowest recent read latency, then the member whose last report is oldest.
+   *
+   * <p>Read latency is used to find the least loaded member. Polling a random member would be
+   * harmful on a saturated cluster, where the extra requests could lengthen that member's queue
+   * until all clients avoid the member as slow.
    */
   private static final Comparator<ConnectedMember> BEST_TO_ASK =
       Comparator.comparing((ConnectedMember member) -> !member.monitored().isSoundVoter())
           .thenComparingLong(AlarmMonitor::latestReadTime)
           .thenComparingLong(ConnectedMember::reportedAt);
 
-  /** etcd lists its alarms in a different order each time. */
+  /** Sorts alarms, because etcd lists them in a different order each time. */
   private static final Comparator<AlarmMember> STABLE_ORDER =
       Comparator.comparing(AlarmMember::getAlarm).thenComparingLong(AlarmMember::getMemberID);
 
   /**
-   * After a user has lost the permission to read the status, the client asks only at every sixth
-   * poll, because etcd logs each rejection.
+   * Limits how often the client asks for the status after its etcd user has lost the permission to
+   * read it: only once in this many polls. These requests are kept rare because etcd logs each one
+   * that it rejects.
    */
   private static final int POLLS_PER_DENIED_REQUEST = 6;
 
@@ -60,10 +73,11 @@ public final class AlarmMonitor {
   private boolean isStopped;
 
   /**
-   * Creates a monitor that starts to poll at the first {@link #update}.
+   * Creates a monitor. Polling starts with the first call of {@link #update}.
    *
    * @param members returns the connected members
-   * @param onCorruptionChanged runs when a member has been marked as corrupt, or no longer is
+   * @param onCorruptionChanged runs when a member has been marked as corrupt, or the mark has been
+   *     removed
    */
   public AlarmMonitor(
       ContextTimers timers,
@@ -76,7 +90,10 @@ public final class AlarmMonitor {
     this.onCorruptionChanged = onCorruptionChanged;
   }
 
-  /** Handles a change of the connected members, or of what they report. */
+  /**
+   * Recomputes the cluster's alarms from the members' latest reports. Call this when a member has
+   * connected or disconnected, or when its report has changed.
+   */
   public void update() {
     if (isStopped) {
       return;
@@ -89,7 +106,7 @@ public final class AlarmMonitor {
             .map(ConnectedMember::alarms)
             .flatMap(Optional::stream)
             .toList();
-    if (!reports.isEmpty()) { // an outage does not end an alarm
+    if (!reports.isEmpty()) { // without any report, as in an outage, keep the known alarms
       setAlarms(reports.stream().flatMap(List::stream).distinct().sorted(STABLE_ORDER).toList());
     }
     members.get().forEach(this::markIfCorrupt);
@@ -105,7 +122,7 @@ public final class AlarmMonitor {
     raised.forEach(AlarmMonitor::logRaised);
     before.stream().filter(alarm -> !now.contains(alarm)).forEach(AlarmMonitor::logDisarmed);
     if (!raised.isEmpty()) {
-      askAll(); // so that the alarm is not forgotten if the member that reported it disconnects
+      askAll(); // so the alarm stays known if the member that reported it disconnects
     }
   }
 
@@ -127,8 +144,13 @@ public final class AlarmMonitor {
   }
 
   /**
-   * A client that makes no calls cannot read damaged data, and its watches get no events because
-   * etcd rejects all writes. The rare probes of its idle connections usually keep it informed.
+   * Runs one poll and schedules the next. While an alarm is active, a poll asks all members for
+   * their status. Otherwise it asks one member, and only if the application has made calls since
+   * the last poll or no member has reported recently.
+   *
+   * <p>An idle client can skip polls because corruption cannot harm it: it reads no data, and its
+   * watches get no events, since etcd rejects all writes during the alarm. Besides, the occasional
+   * probes on idle connections usually deliver the alarms anyway.
    */
   private void poll() {
     pollLater();
@@ -153,7 +175,10 @@ public final class AlarmMonitor {
     return age <= Limits.IDLE + ProbeLimits.ALARM_INTERVAL;
   }
 
-  /** Skips members that hide their status from this user, so that etcd logs no rejections. */
+  /**
+   * Requests the status of one member. Skips members that do not show their status to the client's
+   * etcd user, because etcd would log each rejected request.
+   */
   private void askOne() {
     members
         .get()
@@ -169,7 +194,11 @@ public final class AlarmMonitor {
         .orElseThrow();
   }
 
-  /** Logs in if the token has expired, or an idle client would never see the alarm end. */
+  /**
+   * Requests the status of all members that the client's etcd user may read it from. Authenticates
+   * again if the token has expired, because an idle client would otherwise never learn that an
+   * alarm has been cleared.
+   */
   private void askAll() {
     members
         .get()
@@ -207,7 +236,7 @@ public final class AlarmMonitor {
         .formatted(alarm.getAlarm(), id == 0 ? "the cluster" : "member " + MemberId.of(id));
   }
 
-  /** Stops permanently, because the channel is closed. */
+  /** Stops polling permanently. Called when the gRPC channel is closed. */
   public void stop() {
     isStopped = true;
     Timer.stop(nextPoll);

@@ -23,48 +23,72 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Admits only the members of one cluster. At first that is the cluster with the most members among
- * the endpoints.
+ * Decides which etcd cluster the client uses, and rejects members of any other cluster.
  *
- * <p>A restore from a backup can change the cluster ID. The client switches to the new ID when no
- * member is connected, the {@link NewClusterRules} have no objection, and a fresh attempt has shown
- * that no configured endpoint still leads to the old cluster.
+ * <p>At startup, the client holds a {@linkplain ClusterVote vote}: it briefly waits for the
+ * endpoints to report their cluster IDs, and chooses the cluster with the most members among them.
+ *
+ * <p>Later, a restore from a backup can change the cluster ID. The client switches to a new ID when
+ * all of these conditions hold:
+ *
+ * <ul>
+ *   <li>No other endpoint is still connected to the old cluster.
+ *   <li>Enough endpoints report the new ID, as defined by {@link NewClusterRules}.
+ *   <li>Each configured endpoint that does not report the new ID has been tried once more, and has
+ *       not reached the old cluster.
+ * </ul>
  *
  * <p>Runs in gRPC's synchronization context.
  */
 public final class ClusterAdmission {
   private static final Logger log = ConnectionLog.get();
 
-  /** How long the first member waits for the others. A pause of this process costs only one. */
+  /**
+   * How long the vote waits for the other endpoints after the first member has reported, in ticks
+   * of 50 ms. The wait is counted tick by tick, so that a process pause, such as a long garbage
+   * collection, uses up only one tick and not the whole wait.
+   */
   private static final int VOTE_TICKS = 10;
 
-  /** What keeps one endpoint connected. */
+  /** The object that keeps one endpoint connected, reduced to the methods that this class needs. */
   public interface Connector {
     Endpoint endpoint();
 
     boolean isConnected();
 
-    /** Returns whether a member is connected that has not reported the loss of its leader. */
+    /**
+     * Returns whether the endpoint is connected to a member that may have a leader, that is, a
+     * member that has not reported losing its leader.
+     */
     boolean mayHaveLeader();
 
-    /** Returns the rejection, if the last attempt reached a member of another cluster. */
+    /**
+     * Returns the mismatch if the endpoint is disconnected because its last connection attempt
+     * reached a member of another cluster. Otherwise returns empty.
+     */
     Optional<ClusterIdMismatchException> rejection();
 
-    /** Starts an attempt to connect, and cancels the one in flight. */
+    /** Starts a new connection attempt, and cancels any attempt that is in progress. */
     void connect();
 
-    /** Ends the backoff, if the endpoint could not be reached. */
+    /** Connects immediately if the endpoint is waiting in a backoff after a failed attempt. */
     void retryNow();
   }
 
-  /** A member that waits for the vote. */
+  /**
+   * A member that has reported its cluster ID, and is waiting for the vote to admit or reject it.
+   */
   private record Applicant(
       Endpoint endpoint, MemberReport report, Consumer<@Nullable Status> verdict) {}
 
   /**
-   * The last step before a switch to a new cluster ID.
+   * The state of the last step before the client switches to a new cluster ID. In this step, the
+   * client tries the remaining configured endpoints once more, to see whether the old cluster still
+   * answers there.
    *
-   * @param untried the configured endpoints that may still lead to the old cluster
+   * @param clusterId the new cluster ID
+   * @param untried the configured endpoints whose connection attempt has not finished yet, and
+   *     which may therefore still lead to the old cluster
    */
   private record FinalCheck(long clusterId, Set<Endpoint> untried) {}
 
@@ -75,17 +99,19 @@ public final class ClusterAdmission {
   private final Consumer<ClusterChanged> onChange;
   private final List<Applicant> applicants = new ArrayList<>();
   private Map<Endpoint, ? extends Connector> connectors = Map.of();
-  private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is under way
+  private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is in progress
   private @Nullable Timer tick;
   private @Nullable FinalCheck finalCheck; // null unless enough endpoints report a new ID
 
   /**
-   * Creates an admission without endpoints.
+   * Creates an instance that has no endpoints until {@link #endpointsChanged} is called.
    *
-   * @param allowsNewCluster whether a majority of the endpoints, or the only one, may change to
-   *     another cluster
-   * @param followsFirst whether any endpoint may do so while no other one is connected
-   * @param onChange is called before the first member of another cluster is admitted
+   * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether a new cluster ID
+   *     is already accepted when a majority of the endpoints, or the only endpoint, reports it
+   * @param followsFirst whether to skip the {@link NewClusterRules}, and switch to any cluster that
+   *     responds while no other endpoint is connected. The jetcd bridge uses this mode.
+   * @param onChange is called when the client switches to another cluster, before the first member
+   *     of that cluster is admitted
    */
   public ClusterAdmission(
       KnownCluster cluster,
@@ -100,7 +126,7 @@ public final class ClusterAdmission {
     this.onChange = onChange;
   }
 
-  /** Handles a new endpoint list, before its new endpoints connect. */
+  /** Handles a change of the endpoint list. Must be called before the added endpoints connect. */
   public void endpointsChanged(Map<Endpoint, ? extends Connector> changed) {
     connectors = changed;
     cluster.endpointsChanged(changed.keySet());
@@ -113,11 +139,14 @@ public final class ClusterAdmission {
   }
 
   /**
-   * Decides whether a member may be used: at once, or at the end of the vote. A member that does
-   * not report its cluster may.
+   * Decides whether the client may use a member, based on the cluster ID in the member's report.
+   * The decision is immediate if a cluster has already been chosen, and otherwise comes at the end
+   * of the vote. A member that reports no cluster ID is always admitted.
    *
-   * @param isAlone false for a member beside others of its endpoint; it cannot change the cluster
-   * @param verdict receives why the member may not be used; null if it may
+   * @param isAlone whether this is the only member that the client uses at this endpoint. If not,
+   *     as behind a load balancer, the member cannot make the client switch to another cluster.
+   * @param verdict receives null if the member is admitted, and otherwise the reason for the
+   *     rejection
    */
   public void check(
       Endpoint endpoint, MemberReport report, boolean isAlone, Consumer<@Nullable Status> verdict) {
@@ -135,14 +164,17 @@ public final class ClusterAdmission {
     }
   }
 
-  /** Handles the end of an attempt to connect, after which the endpoint has no more to report. */
+  /**
+   * Handles the end of a connection attempt, whether it succeeded or failed. The vote, and the
+   * final check before a switch to a new cluster ID, stop waiting for this endpoint.
+   */
   public void attemptEnded(Endpoint endpoint) {
     if (finalCheck != null) {
       finalCheck.untried().remove(endpoint);
     }
     if (!vote.isEmpty()) {
       vote.stopWaitingFor(endpoint);
-      timers.context().execute(this::count); // once the connector has its new state
+      timers.context().execute(this::count); // deferred until the connector has updated its state
     }
   }
 
@@ -152,7 +184,7 @@ public final class ClusterAdmission {
       if (connector.isConnected()) {
         vote.stopWaitingFor(connector.endpoint());
       } else {
-        connector.retryNow(); // it may have failed only because our own network was not up yet
+        connector.retryNow(); // it may have failed only because the client's network was down
       }
     }
     countDown(VOTE_TICKS);
@@ -230,9 +262,17 @@ public final class ClusterAdmission {
   }
 
   /**
-   * Called when the cluster has just responded. An advertised URL that leads elsewhere at the same
-   * time has been taken over, so it cannot confirm a restore later. A response from a member
-   * without a leader proves no takeover, because that member may be the last to be restored.
+   * Distrusts the URLs from the member list that currently lead to another cluster. Endpoints that
+   * the application has configured are exempt.
+   *
+   * <p>This is called when a member of the client's cluster has just responded. If a URL leads to
+   * another cluster at the same time, two clusters are running side by side, so the other cluster
+   * has presumably taken over that URL. The URL then loses its status as a {@linkplain
+   * NewClusterRules witness}, so that it cannot later make the other cluster look like a restored
+   * one.
+   *
+   * <p>The caller skips this method if the responding member reports that it has no leader. A
+   * restore may then be in progress, and that member may simply be the last to be restored.
    */
   private void dropForeignWitnesses() {
     for (Connector connector : connectors.values()) {
@@ -245,8 +285,9 @@ public final class ClusterAdmission {
   }
 
   /**
-   * Records that an endpoint leads to another cluster. Records nothing while the old cluster has no
-   * leader, because a restore may be under way.
+   * Records that an endpoint leads to another cluster while the client's cluster is still working.
+   * Records nothing if no connected member has a leader, because the other cluster ID may then come
+   * from a restore that is in progress.
    */
   private void recordOtherCluster(Endpoint endpoint, long otherClusterId) {
     if (connectors.values().stream().anyMatch(Connector::mayHaveLeader)) {
@@ -254,7 +295,10 @@ public final class ClusterAdmission {
     }
   }
 
-  /** Returns the endpoints whose last attempt reached this cluster, each with its member. */
+  /**
+   * Returns the endpoints that were last rejected for reporting the given cluster ID, each with the
+   * ID of the member that it reached.
+   */
   private Map<Endpoint, Long> reporting(long clusterId) {
     Map<Endpoint, Long> members = new LinkedHashMap<>();
     for (Connector connector : connectors.values()) {
@@ -266,7 +310,13 @@ public final class ClusterAdmission {
     return members;
   }
 
-  /** Returns why the client must not switch to this cluster yet, and starts the final check. */
+  /**
+   * Returns why the client must not switch to the given cluster yet, or empty if it may switch. As
+   * soon as enough endpoints report the new ID, this method also starts the {@link FinalCheck}, and
+   * objects until that check has finished.
+   *
+   * @param agreeing the endpoints that report the new cluster ID, each with its member ID
+   */
   private Optional<String> objection(long clusterId, Map<Endpoint, Long> agreeing) {
     EndpointOrigins origins = cluster.origins();
     Map<Endpoint, Long> witnesses = cluster.witnesses();
@@ -293,8 +343,11 @@ public final class ClusterAdmission {
   }
 
   /**
-   * An earlier attempt may have failed only because the client's own network was down. An endpoint
-   * without a connector is a fallback, which the discovery adds while nothing is connected.
+   * Starts a new connection attempt to each endpoint, because an earlier attempt may have failed
+   * only because the client's own network was down.
+   *
+   * <p>Endpoints without a connector are skipped. They are fallback endpoints that are not in use
+   * yet, and {@code Discovery} will add them because no endpoint is connected.
    */
   private void tryAgain(List<Endpoint> endpoints) {
     endpoints.stream().map(connectors::get).filter(Objects::nonNull).forEach(Connector::connect);
@@ -331,7 +384,7 @@ public final class ClusterAdmission {
     vote = new ClusterVote(Set.of());
   }
 
-  /** Ends a vote without a result. */
+  /** Abandons any vote that is in progress. The members that are waiting for it get no decision. */
   public void stop() {
     endVote();
     applicants.clear();

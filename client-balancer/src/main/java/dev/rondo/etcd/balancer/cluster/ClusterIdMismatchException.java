@@ -2,7 +2,10 @@ package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.balancer.probe.MemberReport;
 
-/** An endpoint was rejected because its member belongs to another cluster than the connection. */
+/**
+ * The reason why the client has rejected an endpoint: the member at that endpoint does not belong
+ * to the cluster that the client uses, or the client cannot tell which of several clusters to use.
+ */
 public final class ClusterIdMismatchException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
@@ -13,7 +16,8 @@ public final class ClusterIdMismatchException extends IllegalStateException {
    * Creates an exception.
    *
    * @param report what the rejected member has reported
-   * @param why the reason for the rejection, as the end of a sentence
+   * @param why the reason for the rejection, worded to follow "a member of cluster … answers there,
+   *     "
    */
   ClusterIdMismatchException(MemberReport report, String why) {
     super("a member of cluster " + Long.toHexString(report.clusterId()) + " answers there, " + why);

@@ -10,8 +10,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Counts the members of each cluster among some endpoints. A member that has several of them counts
- * once. Confined to one thread.
+ * Determines which cluster the client should use when its endpoints may lead to different clusters.
+ * Each member that responds is one vote for its cluster, even if several endpoints lead to that
+ * member. Not thread-safe.
  */
 final class ClusterVote {
 
@@ -28,8 +29,9 @@ final class ClusterVote {
   }
 
   /**
-   * Stops waiting for an endpoint. What it has reported still counts: otherwise a restart of the
-   * right member would end a tie in favour of the wrong one.
+   * Stops waiting for an endpoint to report. If the endpoint has already reported, its vote still
+   * counts, even if it has disconnected since. Otherwise, in a tie between two clusters, restarting
+   * a member of the right cluster would make the wrong cluster win.
    */
   void stopWaitingFor(Endpoint endpoint) {
     awaited.remove(endpoint);
@@ -39,7 +41,10 @@ final class ClusterVote {
     awaited.clear();
   }
 
-  /** Returns a vote among other endpoints, with what those have reported already. */
+  /**
+   * Returns a new vote for a changed endpoint list. The reports of the endpoints that are still in
+   * the list are carried over.
+   */
   ClusterVote among(Set<Endpoint> endpoints) {
     ClusterVote next = new ClusterVote(endpoints);
     reports.forEach(
@@ -55,14 +60,17 @@ final class ClusterVote {
     return reports.isEmpty();
   }
 
-  /** Returns whether an endpoint is still expected to report. */
+  /** Returns whether the vote is still waiting for any endpoint to report. */
   boolean isWaiting() {
     return !awaited.isEmpty();
   }
 
-  /** Returns the cluster that has the most members, whatever the awaited endpoints may report. */
+  /**
+   * Returns the ID of the cluster with the most members, provided that the endpoints which have yet
+   * to report cannot change that result. Returns empty if the result is still open, or is a tie.
+   */
   OptionalLong winner() {
-    Map<Long, Set<Long>> members = new HashMap<>(); // by cluster
+    Map<Long, Set<Long>> members = new HashMap<>(); // member IDs by cluster ID
     for (MemberReport report : reports.values()) {
       members.computeIfAbsent(report.clusterId(), id -> new HashSet<>()).add(report.memberId());
     }

@@ -24,12 +24,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member behind one connection, and what it has reported. Runs in gRPC's synchronization
- * context, except for {@link #status}.
+ * Represents the etcd member at the other end of one TCP connection. Holds the member's latest
+ * {@link MemberReport} (its IDs, Raft term, leader and alarms), and probes the member again when
+ * that report may be out of date.
+ *
+ * <p>Runs in gRPC's synchronization context, except for {@link #status}.
  */
 public final class ConnectedMember
     implements MemberProber.StatusListener, QuorumProber.QuorumListener {
-  /** For each code, the latest reports that a refusal with it contradicts. */
+  /**
+   * For each error code, a test of whether an error with that code contradicts the member's latest
+   * report. For example, {@code NO_LEADER} contradicts a report that includes a leader. A
+   * contradiction means that the report may be out of date, so the member is probed again.
+   */
   private static final Map<Code, Predicate<@Nullable MemberReport>> CONTRADICTIONS =
       Map.of(
           Code.NOT_SUPPORTED_FOR_LEARNER, latest -> latest != null && !latest.isLearner(),
@@ -43,10 +50,14 @@ public final class ConnectedMember
           Code.NO_SPACE, latest -> lacksAlarm(latest, AlarmType.NOSPACE),
           Code.UNAVAILABLE, latest -> true);
 
-  /** The interval at which a learner is probed, to detect its promotion to a voter. */
+  /** The interval at which a learner is probed, to detect its promotion to a voting member. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
-  /** A proxy that sheds load seldom refuses so many probes in a row. */
+  /**
+   * How many status probes in a row a proxy must fail before the client regards the member behind
+   * the proxy as gone. An overloaded proxy also rejects some requests, but seldom this many in a
+   * row.
+   */
   private static final int MAX_PROXY_ERRORS = 4;
 
   private static final Status REPLACED =
@@ -60,18 +71,21 @@ public final class ConnectedMember
   private final LeaderMonitor leaders;
   private final BiConsumer<ConnectedMember, MemberReport> onReport;
   private final BiConsumer<EndpointConnection, Status> onGone;
-  private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
+  private volatile @Nullable MemberReport report; // null if there is none, as with some proxies
   private @Nullable List<AlarmMember> alarms; // null until the member has reported its status
   private boolean isStatusDenied;
   private long reportedAt;
   private @Nullable Timer promotionProbe;
-  private int proxyErrors; // since the last report
+  private int proxyErrors; // probes that a proxy has failed since the last report
 
   /**
-   * Creates a member that has not reported.
+   * Creates a member that has no report yet.
    *
-   * @param onReport decides whether a report is {@linkplain #accept accepted}
-   * @param onGone is called when only a proxy is left of the connection
+   * @param made the newly established connection to the member
+   * @param onReport receives each new report, and passes it to {@link #accept} if the report is
+   *     valid
+   * @param onGone is called when the connection is still open, but only to a proxy that no longer
+   *     reaches this member
    */
   public ConnectedMember(
       MonitoredConnection made,
@@ -112,25 +126,34 @@ public final class ConnectedMember
   }
 
   /**
-   * Returns the alarms in the member's latest status, or nothing if it has never shown its status.
-   * They stay known when the user's token expires. A user without permission sees no alarms,
-   * because that user would never see them end.
+   * Returns the alarms from the member's latest status, or an empty {@code Optional} if the client
+   * has never received that status.
+   *
+   * <p>The alarms are kept when the client's token expires. But if the client's etcd user is denied
+   * permission to read the status, this method returns an empty list. The client could not see the
+   * alarms being cleared, and would otherwise keep them forever.
    */
   Optional<List<AlarmMember>> alarms() {
     return isStatusDenied ? Optional.of(List.of()) : Optional.ofNullable(alarms);
   }
 
-  /** Returns whether the member has shown its status to this user, and has not denied it since. */
+  /**
+   * Returns whether the client has read this member's status, and has not been denied permission to
+   * read it since.
+   */
   boolean showsStatus() {
     return alarms != null && !isStatusDenied;
   }
 
-  /** Returns whether the member has shown its status to this user, but now denies it. */
+  /**
+   * Returns whether the client was able to read this member's status earlier, but its etcd user has
+   * since been denied permission.
+   */
   boolean hasWithdrawnStatus() {
     return alarms != null && isStatusDenied;
   }
 
-  /** Returns whether the member's latest report names a leader. */
+  /** Returns whether the member had a leader according to its latest report. */
   boolean hasLeader() {
     MemberReport latest = report;
     return latest != null && latest.leaderId() != 0;
@@ -141,7 +164,9 @@ public final class ConnectedMember
     isStatusDenied = true;
   }
 
-  /** Returns when the member last reported anything, by the scheduler's clock. */
+  /**
+   * Returns the time of the member's latest report, as a value of the scheduler's {@code nanoTime}.
+   */
   long reportedAt() {
     return reportedAt;
   }
@@ -152,14 +177,19 @@ public final class ConnectedMember
         && latest.alarms().stream().noneMatch(alarm -> alarm.getAlarm() == type);
   }
 
-  /** Returns whether the member is a voter; true if that is unknown. */
+  /**
+   * Returns whether the member is a voting member rather than a learner; true if that is unknown.
+   */
   public boolean isVoter() {
     MemberReport latest = report;
     return latest == null || !latest.isLearner();
   }
 
   /**
-   * Returns what users see of the member, while this ID leads; empty if it has not named itself.
+   * Returns the description of this member for the public endpoint status, or empty if the member
+   * has not reported its member ID. May be called on any thread.
+   *
+   * @param leader the member ID of the current leader; 0 if it is unknown
    */
   public Optional<ReachedMember> status(long leader) {
     MemberReport latest = report;
@@ -177,7 +207,14 @@ public final class ConnectedMember
             connection.health().reason(verdict)));
   }
 
-  /** Records that the connection leads to a balancer of requests, and so to no single member. */
+  /**
+   * Records that the connection leads to an L7 (gRPC) load balancer rather than to a single member.
+   * The caller concludes this when different members respond on the same connection.
+   *
+   * <p>There is another possible explanation: the original member was replaced, and a proxy kept
+   * the connection open. So this method also reads the member list, and gives up the connection if
+   * the original member is no longer in the cluster.
+   */
   public void becomeBalancer() {
     long first = key().memberId();
     connection.becomeBalancer();
@@ -188,14 +225,16 @@ public final class ConnectedMember
     prober.roster(
         roster -> {
           connection.health().becomeBalancer(roster.isOfProxy());
-          if (roster.lacks(first)) { // no balancer, but a proxy that has kept the connection
+          if (roster.lacks(first)) { // the member was replaced behind a proxy
             onGone.accept(connection, REPLACED);
           }
         });
   }
 
   /**
-   * Behind a balancer of requests, one member that sees no leader says nothing about the others.
+   * Passes a new report to the {@code onReport} callback. Behind an L7 (gRPC) load balancer, a
+   * report of having no leader is ignored: it comes from one arbitrary member, and the other
+   * members may still have a leader.
    */
   @Override
   public void onReport(MemberReport latest) {
@@ -214,8 +253,17 @@ public final class ConnectedMember
   }
 
   /**
-   * A proxy ends all calls of a dead member. If it keeps some, it may only be overloaded, and a
-   * balancer of requests has other members. Those get the time of a silent member.
+   * Handles a status probe that a proxy has answered with an error of its own. After {@link
+   * #MAX_PROXY_ERRORS} such errors in a row, the member counts as gone.
+   *
+   * <p>The error is ignored in two cases, which are left to the usual timeouts for a member that
+   * does not respond:
+   *
+   * <ul>
+   *   <li>The proxy is an L7 (gRPC) load balancer, which has other members to send requests to.
+   *   <li>A call that started before the probe is still in flight. A proxy fails all calls when its
+   *       member dies, so this proxy may merely be overloaded.
+   * </ul>
    */
   @Override
   public void onProxyError(Status status, long startNanos) {
@@ -229,7 +277,10 @@ public final class ConnectedMember
     }
   }
 
-  /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
+  /**
+   * Stores a report as the member's latest, and updates the connection's health state from it. If
+   * the member is a learner, schedules another probe, because the learner may be promoted.
+   */
   public void accept(MemberReport latest) {
     report = latest;
     reportedAt = timers.scheduler().nanoTime();
@@ -249,17 +300,20 @@ public final class ConnectedMember
 
   private void probeLearner() {
     promotionProbe = null;
-    prober.status(); // its response leads to accept() again
+    prober.status(); // the response leads to accept(), which schedules the next probe
   }
 
-  /** Sends the first probes after the member was identified. */
+  /** Sends the first probes on a new connection, after the member has been identified. */
   public void greet() {
     monitored.tokenCheck().introduce(hasLeaderInfo() && isVoter());
     probeWithToken();
-    prober.status(); // the first probe of a JVM loads classes, and does not show the distance
+    prober.status(); // measure latency again: class loading distorts a JVM's first probe
   }
 
-  /** Probes with the user's current token if the member does not report its leader without one. */
+  /**
+   * Requests the member's status with the client's current token, if the latest report lacks the
+   * leader information. Some etcd versions reveal that information only to authenticated users.
+   */
   public void probeWithToken() {
     prober.tokenChanged();
     MemberReport latest = report;
@@ -269,9 +323,13 @@ public final class ConnectedMember
   }
 
   /**
-   * Handles a refusal by the member. If it contradicts the last report, the member is probed again:
-   * a leader that is disconnected from its peers stays connected to us, and nothing else reveals
-   * that. Behind a balancer of requests, the probe would reach any member.
+   * Handles an error with which the member has rejected a call or a probe. If the error contradicts
+   * the member's latest report, the member is probed again. For example, a leader that is
+   * partitioned from the cluster stays connected to the client, so only its errors reveal that it
+   * has lost the leadership.
+   *
+   * <p>Behind an L7 (gRPC) load balancer, no probe is sent, because it would reach an arbitrary
+   * member.
    */
   @Override
   public void onRefusal(Code code) {
@@ -284,7 +342,10 @@ public final class ConnectedMember
     }
   }
 
-  /** Returns whether a refusal with this code can show that a member has changed. */
+  /**
+   * Returns whether an error with this code can mean that a member's latest report is out of date,
+   * so that the error should be passed to {@link #onRefusal}.
+   */
   public static boolean mayShowChange(Code code) {
     return CONTRADICTIONS.containsKey(code);
   }

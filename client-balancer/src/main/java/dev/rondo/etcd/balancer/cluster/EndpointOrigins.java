@@ -4,12 +4,14 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.List;
 
 /**
- * Where the endpoints of a connection come from. It includes the fallback endpoints that the client
- * does not use at the moment.
+ * The client's endpoints, grouped by where they come from. The lists also include fallback
+ * endpoints that the client is not using at the moment.
  *
- * @param configured the endpoints that the application has set, directly or through SRV records
- * @param advertised the endpoints in the latest member list; empty unless the client follows it
- * @param isFromDns whether SRV records have supplied {@code configured}
+ * @param configured the endpoints that the application has configured, directly or through DNS SRV
+ *     records
+ * @param advertised the client URLs from the cluster's latest member list; empty unless {@code
+ *     followMembers} is set
+ * @param isFromDns whether the {@code configured} endpoints come from DNS SRV records
  */
 public record EndpointOrigins(
     List<Endpoint> configured, List<Endpoint> advertised, boolean isFromDns) {

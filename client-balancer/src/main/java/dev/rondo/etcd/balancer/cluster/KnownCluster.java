@@ -15,18 +15,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a connection knows about its cluster: the ID, the endpoints that have led to it, the
- * term and the leader, the alarms, and how far the store has come. It outlives gRPC's channels and
- * their balancers. Thread-safe.
+ * Holds what a {@code Connection} knows about its etcd cluster: the cluster ID, the endpoints that
+ * have led to the cluster, the Raft term and leader, the alarms, and the latest revision. This
+ * state is kept here so that it survives when the client replaces its gRPC channel and load
+ * balancer. Thread-safe.
+ *
+ * <p>An endpoint that has led to this cluster is called a <i>witness</i>. {@link NewClusterRules}
+ * uses the witnesses to tell a restored cluster from an unrelated one.
  */
 public final class KnownCluster {
-  /** The versions that may panic when a transaction that only reads is cancelled. */
+  /** Matches etcd 3.5.0 to 3.5.6, which may crash when a read-only transaction is cancelled. */
   private static final Pattern FRAGILE_VERSION = Pattern.compile("3\\.5\\.[0-6](\\D.*)?");
 
-  /** Limits the memory for endpoints that DNS or the member list has replaced over the years. */
+  /**
+   * Limits how many witnesses (endpoints that have led to this cluster) are remembered. Without a
+   * limit, the map would keep growing as DNS or the member list replaces endpoints over the years.
+   */
   private static final int MAX_WITNESSES = 1_000;
 
-  /** Limits the memory for a broken server that reports another cluster ID each time. */
+  /**
+   * Limits how many IDs of other clusters are remembered, in case a broken server reports a
+   * different cluster ID each time.
+   */
   private static final int MAX_FOREIGN_IDS = 1_000;
 
   private final RestoreDetector store = new RestoreDetector();
@@ -34,23 +44,27 @@ public final class KnownCluster {
   private volatile boolean areReadTxnsSafe;
   private volatile List<AlarmMember> alarms = List.of();
 
-  // guarded by this
-  private final Set<MemberKey> fragile = new HashSet<>(); // when they were last reached
+  // The following fields are guarded by this.
+  private final Set<MemberKey> fragile = new HashSet<>(); // last seen with a FRAGILE_VERSION
   private long id;
   private boolean isChosen;
   private boolean wasReached;
   private List<Endpoint> endpoints = List.of();
-  private @Nullable EndpointOrigins discovered; // null while the application sets the endpoints
+  private @Nullable EndpointOrigins discovered; // null if the endpoints are a fixed list
   private final Map<Endpoint, Long> witnesses = new LinkedHashMap<>(); // least recently seen first
 
-  // Endpoints that were witnesses, but then led elsewhere while this cluster was working.
+  // Endpoints that used to lead to this cluster, but then led to another cluster while this cluster
+  // was still working.
   private final Set<Endpoint> formerWitnesses = new HashSet<>();
 
   // Endpoints that have only ever led to other clusters, and the IDs of those clusters.
   private final Set<Endpoint> alwaysForeign = new HashSet<>();
   private final Set<Long> foreignIds = new HashSet<>();
 
-  /** Returns the detector that sees the headers of all responses. */
+  /**
+   * Returns the detector that checks the header of every response for signs that etcd was restored
+   * from a backup.
+   */
   public RestoreDetector store() {
     return store;
   }
@@ -60,8 +74,9 @@ public final class KnownCluster {
   }
 
   /**
-   * Hands the term and the leader to the balancer of a new channel. The previous balancer, which
-   * may still run on another thread, cannot change them any more.
+   * Returns a new {@link LeaderTracker} for the load balancer of a new gRPC channel, initialized
+   * with the current term and leader. The previous load balancer may still be running on another
+   * thread, but it keeps the old tracker, so its updates have no further effect.
    */
   public synchronized LeaderTracker handOverLeader() {
     LeaderTracker next = leader.successor();
@@ -69,20 +84,27 @@ public final class KnownCluster {
     return next;
   }
 
-  /** Returns the ID of the cluster; 0 while it is unknown. */
+  /** Returns the cluster ID, or 0 while it is unknown. */
   public synchronized long id() {
     return id;
   }
 
-  /** Takes the ID from a member list if none is known. Proxies may tell it in no other way. */
+  /**
+   * Adopts the cluster ID from a member list response, if no cluster ID is known yet. Behind some
+   * proxies, that response is the only one that includes the ID.
+   */
   public synchronized void listed(long clusterId) {
     if (id == 0) {
       id = clusterId;
-      isChosen = clusterId != 0; // or the advertised URLs would choose the cluster
+      isChosen = clusterId != 0; // no vote, because the advertised URLs would decide it
     }
   }
 
-  /** Sets what DNS and the member list have supplied, or null once the discovery has stopped. */
+  /**
+   * Sets the endpoints that discovery has found in DNS and in the member list.
+   *
+   * @param origins null once discovery has stopped
+   */
   public synchronized void setDiscovered(@Nullable EndpointOrigins origins) {
     discovered = origins;
   }
@@ -91,7 +113,10 @@ public final class KnownCluster {
     return discovered != null ? discovered : new EndpointOrigins(endpoints, List.of(), false);
   }
 
-  /** Returns the endpoints that have led to this cluster, with the member that each has reached. */
+  /**
+   * Returns the endpoints that have led to this cluster, each with the ID of the member that it
+   * last reached.
+   */
   synchronized Map<Endpoint, Long> witnesses() {
     return Map.copyOf(witnesses);
   }
@@ -112,8 +137,9 @@ public final class KnownCluster {
   }
 
   /**
-   * Records that an endpoint leads to another cluster while this cluster is working. Ignores an
-   * endpoint that once led to this cluster, because its host may be the first one to be restored.
+   * Records that an endpoint leads to another cluster while the client's cluster is still working.
+   * Does nothing if the endpoint has ever led to the client's cluster, because its host may just be
+   * the first to have been restored from a backup.
    */
   synchronized void ledElsewhere(Endpoint endpoint, long clusterId) {
     if (hasNeverLedHere(endpoint)) {
@@ -125,9 +151,11 @@ public final class KnownCluster {
   }
 
   /**
-   * Returns the endpoints that are suspected of leading to a foreign cluster if they report this
-   * ID. They have never led to this cluster, and either the endpoint or the ID was recorded by
-   * {@link #ledElsewhere}.
+   * Returns the endpoints that should not be trusted when they report the given new cluster ID,
+   * because they probably lead to an unrelated cluster rather than a restored one.
+   *
+   * <p>An endpoint is a suspect if it has never led to the client's cluster, and {@link
+   * #ledElsewhere} has recorded either that endpoint or the given ID.
    */
   synchronized Set<Endpoint> suspects(long clusterId) {
     return endpoints.stream()
@@ -149,7 +177,10 @@ public final class KnownCluster {
     alarms = reported;
   }
 
-  /** Returns whether a cluster was chosen for the current endpoints. */
+  /**
+   * Returns whether the client has chosen its cluster. Returns false at startup, and again after
+   * the application has replaced all endpoints, until the next choice is made.
+   */
   synchronized boolean isChosen() {
     return isChosen;
   }
@@ -160,10 +191,12 @@ public final class KnownCluster {
   }
 
   /**
-   * Notes that a member is connected.
+   * Records that a member is connected, and whether its etcd version is safe for read-only
+   * transactions.
    *
-   * @param version empty if it does not report it
-   * @param isAlone whether it is the only one at its endpoint, where it may have replaced another
+   * @param version the member's etcd version; empty if the member has not reported it
+   * @param isAlone whether this is the only connected member at its endpoint. If so, it may have
+   *     replaced another member, so the versions seen earlier at that endpoint are forgotten.
    */
   public synchronized void reached(MemberKey member, String version, boolean isAlone) {
     wasReached = true;
@@ -178,7 +211,11 @@ public final class KnownCluster {
     areReadTxnsSafe = fragile.isEmpty();
   }
 
-  /** See {@code Calls.areReadTxnsSafe}. */
+  /**
+   * Returns whether the client can safely send read-only transactions. Returns false if no member
+   * has been reached yet, or if a member runs an etcd version that may crash when such a
+   * transaction is cancelled.
+   */
   public boolean areReadTxnsSafe() {
     return areReadTxnsSafe;
   }
@@ -196,8 +233,9 @@ public final class KnownCluster {
   }
 
   /**
-   * Handles a new endpoint list. An application that replaces all its endpoints may choose any
-   * cluster. DNS and the member list do not have that right.
+   * Handles a change of the endpoint list. If the application has replaced all endpoints, it may
+   * want a different cluster, so the cluster is chosen again. A change that comes from DNS or the
+   * member list never has that effect.
    */
   synchronized void endpointsChanged(Set<Endpoint> changed) {
     if (discovered == null && Collections.disjoint(endpoints, changed)) {

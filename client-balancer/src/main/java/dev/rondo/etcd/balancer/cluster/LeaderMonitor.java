@@ -16,18 +16,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which member leads. It passes the reports of members to the {@link LeaderTracker}, and
- * probes them while none reports a leader: every second, or every 50 to 500 ms while calls wait for
- * one. While calls wait because the leader was disconnected, it also checks whether a quorum
- * responds through another member. Runs in gRPC's synchronization context, except for {@link
- * #leaderId}.
+ * Finds out which member is the Raft leader. Passes the members' reports to the {@link
+ * LeaderTracker}, which holds the result, and sends the probes that are needed to get new reports.
+ *
+ * <p>While the leader is unknown, this class probes all connected members: normally once a second,
+ * but every 50 to 500 ms while calls are waiting for a leader.
+ *
+ * <p>If writes have to wait because the client has lost its connection to the leader, this class
+ * also sends quorum probes (linearizable reads) to the other members. A successful quorum probe
+ * shows that the leader is alive, so that writes can go through those members.
+ *
+ * <p>Runs in gRPC's synchronization context, except for {@link #leaderId}.
  */
 public final class LeaderMonitor {
   private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
   private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
 
-  /** Once the wait outlasts an election, the interval is this fraction of it. */
+  /**
+   * Slows down the probes during a long wait for a leader. The probe interval is the time waited so
+   * far divided by this number, but at least {@link #URGENT_INTERVAL} and at most {@link
+   * #MAX_URGENT_INTERVAL}. The interval therefore starts to grow only after 2.5 s, which is longer
+   * than a normal election.
+   */
   private static final int WAIT_DIVISOR = 50;
 
   private final ContextTimers timers;
@@ -37,20 +48,21 @@ public final class LeaderMonitor {
   private final HealthMonitor health;
   private final Consumer<ConnectionEvent> events;
   private final Runnable onChange;
-  private long ledTerm; // the latest term that is known to have had a leader; 0 if none is
-  private long lostAt; // when the leader was last disconnected
-  private boolean isUrgent; // writes would wait for a leader
+  private long ledTerm; // the latest Raft term known to have had a leader; 0 if there is none
+  private long lostAt; // when the client last lost its connection to the leader
+  private boolean isUrgent; // whether a write would have to wait for a leader now
   private long urgentSince;
-  private boolean isHurrying; // the next search is an urgent one
+  private boolean isHurrying; // whether the next probes are scheduled at the short interval
   private boolean isStopped;
   private @Nullable Timer next;
 
   /**
    * Creates a monitor that does not probe yet.
    *
-   * @param members returns those that are connected
-   * @param hasHeldCall whether a call has found no connection to go to
-   * @param onChange runs when writes may have to go elsewhere
+   * @param members returns the connected members
+   * @param hasHeldCall returns whether a call is waiting because no suitable member is available
+   * @param onChange runs when the leader information has changed, so that writes may have to be
+   *     routed differently
    */
   public LeaderMonitor(
       ContextTimers timers,
@@ -69,12 +81,14 @@ public final class LeaderMonitor {
     this.onChange = onChange;
   }
 
-  /** See {@link LeaderTracker#leaderId}. */
+  /** Returns the leader's member ID, or 0 if there is no leader or it is unknown. */
   public long leaderId() {
     return tracker.leaderId();
   }
 
-  /** Handles a report of a member. */
+  /**
+   * Handles a member's report, and announces the change if the report shows a new term or leader.
+   */
   public void reportReceived(MemberReport report) {
     boolean wasTermKnown = tracker.term() != 0;
     if (!wasTermKnown || !report.hasLeaderInfo()) {
@@ -84,8 +98,8 @@ public final class LeaderMonitor {
       return;
     }
     if (wasTermKnown) {
-      health.leaderChanged(report.leaderId() != 0); // before waiting writes start
-      probeAll(); // each member reports itself whether it leads; at the start, all do so anyway
+      health.leaderChanged(report.leaderId() != 0); // before the waiting writes are released
+      probeAll(); // the leader must confirm its role; at startup, all are probed anyway
     }
     if (report.leaderId() != 0) {
       ledTerm = Math.max(ledTerm, report.term());
@@ -95,9 +109,12 @@ public final class LeaderMonitor {
   }
 
   /**
-   * Notices an election that no member reports, because that needs a valid token or an
-   * administrator. A response has the term of the last entry that its member has applied, so that
-   * term has had a leader.
+   * Detects an election from the Raft terms in ordinary responses. This is needed when the members
+   * do not report their leader, because reading their status requires a valid token or an
+   * administrator.
+   *
+   * <p>A response carries the term of the last Raft entry that its member has applied. A higher
+   * term therefore shows that a leader was elected in that term.
    */
   private void checkTermsOfResponses() {
     long before = ledTerm;
@@ -109,8 +126,12 @@ public final class LeaderMonitor {
   }
 
   /**
-   * Forgets the leader once no member says anything about it, as after the token has expired.
-   * Writes would otherwise wait for news that needs a login, which only their refusal brings about.
+   * Forgets the leader if no connected member reports leader information any more, for example
+   * because the client's token has expired.
+   *
+   * <p>Otherwise writes could wait forever. They would wait for a report about the leader, that
+   * report needs a new token, and the client gets a new token only after a call has been sent and
+   * rejected.
    */
   public void forgetUnlessReported() {
     if (tracker.term() != 0 && reports().noneMatch(MemberReport::hasLeaderInfo)) {
@@ -119,22 +140,30 @@ public final class LeaderMonitor {
     }
   }
 
-  /** Handles the disconnect of a member, with its last report; null if it had not reported. */
+  /**
+   * Handles the loss of the connection to a member.
+   *
+   * @param member the member's last report; null if it never reported
+   */
   public void memberDisconnected(@Nullable MemberReport member) {
     if (member != null && tracker.isLeader(member)) {
       lostAt = timers.scheduler().nanoTime();
     }
     tracker.memberDisconnected(member);
     if (members.get().findAny().isEmpty()) {
-      ledTerm = 0; // a restore may lower it
+      ledTerm = 0; // the cluster may come back from a restore with a lower term
     }
     if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
     }
-    probeAll(); // the other members notice first if this one is down
+    probeAll(); // if the member is down, the other members will be the first to know
   }
 
-  /** Handles news from a member, which may have been restored while a proxy kept its connection. */
+  /**
+   * Handles a report that differs from the same member's previous report. A proxy can keep the
+   * connection open while the member is restarted or restored from a backup, so a changed report
+   * may be the only sign of either event.
+   */
   public void memberChanged(@Nullable MemberReport earlier, MemberReport report) {
     if (report.hasGoneBackFrom(earlier)) {
       tracker.termUnconfirmed();
@@ -143,14 +172,22 @@ public final class LeaderMonitor {
     }
   }
 
-  /** Handles the Raft term in the response to a probe. */
+  /**
+   * Handles the Raft term in a probe response. A new term means that there has been an election, so
+   * all members are asked for their leader.
+   */
   void termSeen(long term) {
     if (tracker.isNewTerm(term)) {
       probeAll();
     }
   }
 
-  /** Handles a probe that began at this time, and has confirmed a quorum. */
+  /**
+   * Handles a successful quorum probe. If the probe started after the client lost its connection to
+   * the leader, it shows that the cluster still has a working leader.
+   *
+   * @param startNanos when the probe started
+   */
   void quorumConfirmed(long startNanos) {
     if (tracker.isMissing() && startNanos - lostAt >= 0) {
       tracker.quorumConfirmed();
@@ -158,7 +195,11 @@ public final class LeaderMonitor {
     }
   }
 
-  /** Handles a restore, which may have lowered the term to this one; 0 if that is unknown. */
+  /**
+   * Handles a restore from a backup, which may have lowered the Raft term.
+   *
+   * @param term the term of the restored cluster; 0 if it is unknown
+   */
   public void storeReplaced(long term) {
     ledTerm = term;
     members.get().forEach(member -> member.connection().resetTerm(term));
@@ -174,15 +215,17 @@ public final class LeaderMonitor {
     return members.get().map(ConnectedMember::report).filter(Objects::nonNull);
   }
 
-  /** Asks all connected members for their leader. */
+  /** Asks all connected members which member is the leader. */
   public void probeAll() {
     members.get().forEach(member -> member.monitored().prober().leader());
   }
 
   /**
-   * Starts, continues or stops the probes.
+   * Schedules the next round of probes if the leader still has to be found, and otherwise stops
+   * probing.
    *
-   * @param isUrgent whether writes would wait for a leader
+   * @param isUrgent whether a write would have to wait for a leader now, whether or not one is
+   *     actually waiting
    */
   public void update(boolean isUrgent) {
     if (isStopped || (next != null && isUrgent == this.isUrgent)) {
@@ -194,13 +237,18 @@ public final class LeaderMonitor {
     }
     this.isUrgent = isUrgent;
     if (isUrgent || tracker.isUnknown()) {
-      // all clients lose the leader at once, so those that do not need it leave the members alone
+      // All clients lose the leader at the same moment. To spare the members, only a client whose
+      // calls need the leader probes at the short interval.
       isHurrying = isUrgent && isLeaderNeeded();
       next = timers.schedule(this::search, isHurrying ? urgentInterval() : RELAXED_INTERVAL);
     }
   }
 
-  /** Handles a call that has found no connection to go to. */
+  /**
+   * Handles a call that has to wait because no suitable member is available. If the client is
+   * looking for the leader at the long interval, it probes immediately and changes to the short
+   * interval.
+   */
   public void callHeld() {
     if (isUrgent && !isHurrying && !isStopped) {
       cancelNext();
@@ -217,7 +265,7 @@ public final class LeaderMonitor {
     return Duration.ofNanos(Math.max(URGENT_INTERVAL.toNanos(), jittered));
   }
 
-  /** Stops permanently, because the channel is closed. */
+  /** Stops probing permanently. Called when the gRPC channel is closed. */
   public void stop() {
     isStopped = true;
     cancelNext();
@@ -228,7 +276,11 @@ public final class LeaderMonitor {
     next = null;
   }
 
-  /** A write in flight may have been lost, which shows only once the next leader is known. */
+  /**
+   * Returns whether any call depends on finding the leader quickly. Besides waiting calls, this
+   * includes writes in flight: an election may have dropped such a write, and the client can detect
+   * that only once it knows the new leader.
+   */
   private boolean isLeaderNeeded() {
     return health.hasWrites() || hasHeldCall.getAsBoolean();
   }
@@ -245,7 +297,11 @@ public final class LeaderMonitor {
     update(isUrgent);
   }
 
-  /** Calls wait until the leader names itself, so none of them would notice that it is silent. */
+  /**
+   * Starts the liveness check for this member if it is the reported leader. Calls that need the
+   * leader are held back until the leader itself confirms its role. So no call may be in flight at
+   * that member, and the client would otherwise not notice if the member stopped responding.
+   */
   private void monitorIfLeader(ConnectedMember member) {
     MemberReport report = member.report();
     if (report != null && tracker.isLeader(report)) {

@@ -5,19 +5,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the leader of the cluster from the reports of its members. Used in gRPC's synchronization
- * context, except for {@link #term}, {@link #leaderId}, {@link #isNewTerm} and {@link #successor}.
+ * Holds the cluster's current Raft term and leader, as derived from the members' reports. The
+ * report with the highest term normally wins. The exception is a restore from a backup, after which
+ * the term may be lower, or the same term may have a different leader. {@link LeaderMonitor}
+ * supplies the reports.
+ *
+ * <p>Used in gRPC's synchronization context, except for {@link #term}, {@link #leaderId}, {@link
+ * #isNewTerm} and {@link #successor}.
  */
 public final class LeaderTracker {
   private volatile long term;
   private volatile long leaderId; // 0 while no member has reported a leader in this term
-  private boolean isLost; // the leader was disconnected from this client
-  private boolean isQuorumConfirmed; // a quorum has responded since, so the leader is alive
-  private boolean mayBeRestarted; // a member was disconnected, or had news, since the last reset
-  private boolean mayBeRestored; // from a backup, which may reset the term
-  private volatile long probedTerm; // written by many threads; a race only costs a probe
+  private boolean isLost; // the client has lost its connection to the leader
+  private boolean isQuorumConfirmed; // a quorum probe has succeeded since the leader was lost
+  private boolean mayBeRestarted; // a member has disconnected, or its report has changed
+  private boolean mayBeRestored; // a restore from a backup may have lowered the term
+  private volatile long probedTerm; // written by many threads; a race only causes an extra probe
 
-  /** Returns a tracker with the same term and leader, for a channel that is not connected yet. */
+  /**
+   * Returns a tracker for a new gRPC channel that has not connected yet. The new tracker starts
+   * with the same term and leader, but regards them as {@linkplain #termUnconfirmed unconfirmed}.
+   */
   LeaderTracker successor() {
     LeaderTracker next = new LeaderTracker();
     next.term = term;
@@ -27,8 +35,11 @@ public final class LeaderTracker {
   }
 
   /**
-   * Returns whether a response shows a term that no member has reported. True only once per term,
-   * because some servers, such as proxies, never report it.
+   * Returns whether the Raft term from a response header is higher than any term in the members'
+   * reports, in which case the caller should probe the members.
+   *
+   * <p>Returns true only once for each term. Some servers, such as proxies, never include the term
+   * in their status, and every response would otherwise trigger new probes.
    */
   public boolean isNewTerm(long seen) {
     if (seen <= term || seen <= probedTerm) {
@@ -38,25 +49,27 @@ public final class LeaderTracker {
     return true;
   }
 
-  /** Returns the latest term that a member has reported. */
+  /** Returns the latest Raft term that a member has reported, or 0 if there is none. */
   public long term() {
     return term;
   }
 
-  /** Returns the ID of the leader; 0 if there is none or it is unknown. */
+  /** Returns the leader's member ID, or 0 if there is no leader or it is unknown. */
   public long leaderId() {
     return leaderId;
   }
 
   /**
-   * Updates the leader from the report of a member. Returns whether the term or the leader has
-   * changed.
+   * Updates the term and the leader from a member's report. A report with an older term is ignored,
+   * unless the cluster may have been restored from a backup.
+   *
+   * @return whether the term or the leader has changed
    */
   boolean reportReceived(MemberReport report) {
     boolean namesLostLeader = isLost && report.term() == term && report.leaderId() == leaderId;
     if ((mayBeRestored && report.term() <= term && !namesLostLeader)
         || (mayBeRestarted && namesSecondLeader(report))) {
-      mayBeRestarted = false; // or members that keep disagreeing would be probed without a pause
+      mayBeRestarted = false; // only once, or members that disagree would be probed nonstop
       reset();
     }
     mayBeRestored = false;
@@ -71,7 +84,10 @@ public final class LeaderTracker {
     return isNews;
   }
 
-  /** A term has one leader, unless the cluster has gone back to a backup. */
+  /**
+   * Returns whether the report has a different leader for the current term. Raft allows only one
+   * leader per term, so this indicates that the cluster was restored from a backup.
+   */
   private boolean namesSecondLeader(MemberReport report) {
     return report.term() == term
         && leaderId != 0
@@ -79,12 +95,19 @@ public final class LeaderTracker {
         && report.leaderId() != leaderId;
   }
 
-  /** Handles a member whose report has changed. A proxy may have hidden its restart. */
+  /**
+   * Records that a member's report has changed. The member may have restarted without the client
+   * noticing, because a proxy can keep the connection open.
+   */
   void memberChanged() {
     mayBeRestarted = true;
   }
 
-  /** Handles the disconnect of a member. */
+  /**
+   * Handles the loss of the connection to a member.
+   *
+   * @param member the member's last report; null if it never reported
+   */
   void memberDisconnected(@Nullable MemberReport member) {
     mayBeRestarted = true;
     if (member != null && isLeader(member)) {
@@ -93,21 +116,28 @@ public final class LeaderTracker {
     }
   }
 
-  /** Returns whether this member is the leader. Proxies report neither themselves nor a leader. */
+  /**
+   * Returns whether this report comes from the leader. An unknown leader never matches, because a
+   * proxy reports 0 for both its member ID and the leader's ID.
+   */
   boolean isLeader(MemberReport member) {
     return leaderId != 0 && member.memberId() == leaderId;
   }
 
   /**
-   * Handles that no connected member has reported the latest term. All may have been restarted from
-   * a backup, even if this client has never been without a connection.
+   * Records that no connected member confirms the latest known term, so the next report is accepted
+   * even if its term is lower. All members may have been restored from a backup, even if the client
+   * was connected to at least one of them at all times.
    */
   void termUnconfirmed() {
     mayBeRestored = true;
     probedTerm = 0;
   }
 
-  /** Forgets the term and the leader, because the cluster has changed or no longer reports them. */
+  /**
+   * Forgets the term and the leader. Used when the cluster has been replaced or restored, or when
+   * its members have stopped reporting this information.
+   */
   void reset() {
     probedTerm = 0;
     term = 0;
@@ -117,37 +147,51 @@ public final class LeaderTracker {
   }
 
   /**
-   * Records that a quorum responded through another member: the leader is alive, but this client
-   * cannot reach it.
+   * Records that a quorum probe has succeeded at another member after the client lost its
+   * connection to the leader. This means that the leader is alive, although this client cannot
+   * reach it.
    */
   void quorumConfirmed() {
     isQuorumConfirmed = true;
   }
 
-  /** Returns whether members have reported that they see no leader. */
+  /**
+   * Returns whether members have reported the current term, but none has reported a leader for it,
+   * as during an election.
+   */
   boolean isUnknown() {
     return term != 0 && leaderId == 0;
   }
 
-  /** Returns whether the leader was disconnected and may be down. */
+  /**
+   * Returns whether the client has lost its connection to the leader, and has no evidence yet that
+   * the leader is still alive.
+   */
   public boolean isMissing() {
     return isLost && !isQuorumConfirmed;
   }
 
   /**
-   * Returns the members for requests that should go to the leader: only the leader; none while the
-   * leader is unknown; or all, if the leader is alive but not connected, or if no member reports a
-   * leader.
+   * Returns the members that may receive a request that should go to the leader:
+   *
+   * <ul>
+   *   <li>Only the leader, if it is known and connected.
+   *   <li>No member, so that the request waits, if an election is in progress, the leader may be
+   *       down, or the leader has not confirmed its role yet.
+   *   <li>All connected voting members, if the leader is alive but the client is not connected to
+   *       it, or if no member provides leader information at all.
+   * </ul>
    */
   public List<ConnectedMember> leaderTargets(List<ConnectedMember> connectedVoters) {
     for (ConnectedMember voter : connectedVoters) {
       MemberReport report = voter.report();
       if (report != null && isLeader(report)) {
-        // it may have restarted, or may not know yet that it won the election
+        // Check that this member regards itself as the leader. It may have restarted, or may not
+        // know yet that it has won the election.
         boolean leads =
             report.hasLeaderInfo()
                 ? report.leaderId() == leaderId && report.term() == term
-                : !isMissing(); // then rely on the reports of the others
+                : !isMissing(); // it hides its status, so rely on the other members' reports
         return leads ? List.of(voter) : List.of();
       }
     }

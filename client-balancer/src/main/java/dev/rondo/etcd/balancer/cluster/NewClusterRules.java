@@ -8,18 +8,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether enough endpoints report a new cluster ID for the client to switch to it.
+ * Decides whether enough endpoints report a new cluster ID for the client to switch to that
+ * cluster. A new ID can mean that the cluster was restored from a backup, but also that an address
+ * leads to an unrelated cluster. See {@code docs/decisions/restore.md}.
  *
- * <p>A restore from a backup changes the ID at addresses that used to lead to the old cluster. Such
- * an address is a <i>witness</i>. Any other endpoint may have led to a foreign cluster all along,
- * so it can delay a switch, but cannot cause one.
+ * <p>After a restore, the new ID appears at endpoints that used to lead to the old cluster. Such an
+ * endpoint is called a <i>witness</i>. Any other endpoint may have led to an unrelated cluster all
+ * along. So while there are witnesses, the other endpoints can delay a switch, but cannot cause one
+ * by themselves.
  *
- * @param witnesses the endpoints that have led to the old cluster, with the member that each
- *     reached
- * @param suspects the endpoints that {@linkplain KnownCluster#suspects may lead to a foreign
- *     cluster}
- * @param agreeing the endpoints that report the new ID, with the member that each reaches
- * @param allowsNewCluster whether a majority is enough, or a single member
+ * @param origins the configured endpoints, and the endpoints from the member list
+ * @param witnesses the endpoints that have led to the old cluster, each with the ID of the member
+ *     that it reached
+ * @param suspects the endpoints that {@linkplain KnownCluster#suspects probably lead to an
+ *     unrelated cluster}
+ * @param agreeing the endpoints that report the new cluster ID, each with the ID of the member that
+ *     it reaches
+ * @param allowsNewCluster the builder setting {@code allowNewCluster}. If true, a majority of the
+ *     members is enough, even if that is a single member. If false, all endpoints must report the
+ *     new ID, and they must lead to at least two members.
  */
 record NewClusterRules(
     EndpointOrigins origins,
@@ -28,11 +35,12 @@ record NewClusterRules(
     Map<Endpoint, Long> agreeing,
     boolean allowsNewCluster) {
 
-  /** Returns why the client must not switch yet, or nothing if enough endpoints agree. */
+  /** Returns why the client must not switch yet, or empty if enough endpoints report the new ID. */
   Optional<String> objection() {
     List<Endpoint> deciding = deciding();
     List<Endpoint> decidingWitnesses = deciding.stream().filter(witnesses::containsKey).toList();
-    // An application that has removed all witnesses from its own list has chosen the others.
+    // Only DNS needs a witness here. If the application itself has removed all witnesses from its
+    // endpoint list, it has deliberately chosen the remaining endpoints.
     if (decidingWitnesses.isEmpty() && origins.isFromDns() && !allowsNewCluster) {
       return Optional.of(
           "the client does not switch, because none of the SRV targets has led to the old cluster;"
@@ -44,8 +52,12 @@ record NewClusterRules(
   }
 
   /**
-   * The member list replaces the configured endpoints, which may have been retired long ago. But
-   * the members may advertise URLs that do not lead to them from where this client runs.
+   * Returns the endpoints whose reports decide about the switch.
+   *
+   * <p>If the client follows the member list, these are normally the URLs that the members
+   * advertise, because the configured endpoints may have been retired long ago. But from where the
+   * client runs, the advertised URLs may not lead to those members. So unless at least one
+   * advertised URL has led to the old cluster, the configured endpoints decide.
    */
   private List<Endpoint> deciding() {
     return origins.advertised().stream().anyMatch(witnesses::containsKey)
@@ -63,7 +75,10 @@ record NewClusterRules(
                 .formatted(allowsNewCluster ? "most" : "all", missing));
   }
 
-  /** Keeps a majority of endpoints that were always foreign from outvoting the witnesses. */
+  /**
+   * Returns an objection unless at least half of the witnesses report the new ID. This keeps
+   * endpoints that have always led to an unrelated cluster from outvoting the witnesses.
+   */
   private Optional<String> witnessShortfall(List<Endpoint> voters) {
     return margin(voters) >= 0
         ? Optional.empty()
@@ -73,7 +88,10 @@ record NewClusterRules(
                 + missing(voters));
   }
 
-  /** Returns how many more members report the new ID than do not. */
+  /**
+   * Returns the number of members at these endpoints that report the new ID, minus the number of
+   * members that do not.
+   */
   private long margin(List<Endpoint> voters) {
     List<Endpoint> inFavour = voters.stream().filter(agreeing::containsKey).toList();
     return countMembers(inFavour, agreeing) - countMembers(missing(voters), witnesses);
@@ -84,9 +102,12 @@ record NewClusterRules(
   }
 
   /**
-   * A foreign cluster can take over a single address by accident, so a second member must agree.
-   * That member need not be behind a witness, because the client may have reached only one member
-   * before the restore, or the hosts may have been restored one by one.
+   * Returns an objection if only one member reports the new ID, unless {@code allowsNewCluster} is
+   * set. A second member is required because an unrelated cluster can take over a single address by
+   * accident.
+   *
+   * <p>The second member's endpoint does not have to be a witness. The client may have reached only
+   * one member before the restore, or the hosts may have been restored one by one.
    */
   private Optional<String> singleMember(List<Endpoint> deciding) {
     List<Endpoint> trusted =
@@ -110,7 +131,10 @@ record NewClusterRules(
             + "; set allowNewCluster(true) if one member should be enough");
   }
 
-  /** Counts a member with several URLs once. An endpoint whose member is unknown counts as one. */
+  /**
+   * Counts the distinct members at these endpoints, so a member with several URLs counts once. Each
+   * endpoint whose member ID is unknown counts as a separate member.
+   */
   private static long countMembers(Collection<Endpoint> endpoints, Map<Endpoint, Long> memberIds) {
     List<Long> ids = endpoints.stream().map(each -> memberIds.getOrDefault(each, 0L)).toList();
     return ids.stream().filter(id -> id == 0).count()

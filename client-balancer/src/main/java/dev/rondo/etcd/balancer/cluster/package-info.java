@@ -1,10 +1,22 @@
 /**
- * Learns about the cluster from the reports of each {@code ConnectedMember}. Not for users.
+ * Tracks what the client knows about the etcd cluster as a whole: its cluster ID, its Raft leader
+ * and its alarms. The information comes from the status that each connected member reports. This
+ * package is internal.
  *
- * <p>{@code ClusterAdmission} decides which cluster is used ({@code
- * docs/decisions/connections.md}), and {@code LeaderMonitor} finds its leader ({@code
- * docs/decisions/failover.md}). {@code AlarmMonitor} tracks its alarms. {@code KnownCluster} keeps
- * all three when a channel is replaced.
+ * <p>Start with {@code ConnectedMember}, which holds the latest report of one member. Three classes
+ * use the reports:
+ *
+ * <ul>
+ *   <li>{@code ClusterAdmission} decides which cluster the client uses, and rejects members of
+ *       other clusters. See {@code docs/decisions/connections.md} and {@code
+ *       docs/decisions/restore.md}.
+ *   <li>{@code LeaderMonitor} finds out which member is the leader. See {@code
+ *       docs/decisions/failover.md}.
+ *   <li>{@code AlarmMonitor} tracks etcd's alarms, such as {@code NOSPACE} and {@code CORRUPT}.
+ * </ul>
+ *
+ * <p>These classes store their results in {@code KnownCluster}, which survives when the client
+ * replaces its gRPC channel.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.cluster;

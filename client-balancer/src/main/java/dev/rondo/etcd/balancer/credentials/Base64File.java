@@ -5,17 +5,23 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.rondo.etcd.balancer.internal.FileText;
 import java.util.Base64;
 
-/** Recognizes a file that was copied from a Kubernetes secret and not decoded. */
+/**
+ * Recognizes a certificate or key file that was copied from a Kubernetes Secret without being
+ * decoded from Base64, so that the error message can point out this mistake.
+ */
 final class Base64File {
-  /** Completes a message that says what the file must hold. */
+  /** The end of an error message of the form "(file) must hold …, but ". */
   static final String REASON =
       "is still encoded in Base64, as in a Kubernetes secret (base64 -d decodes it)";
 
-  private static final int SHORTEST_KEY = 48; // bytes of an Ed25519 key in DER
+  private static final int SHORTEST_KEY = 48; // the size in bytes of an Ed25519 key in DER
 
   private Base64File() {}
 
-  /** Returns whether {@code content} is a whole PEM, DER or PKCS#12 file in Base64. */
+  /**
+   * Returns whether {@code content} looks like the Base64 encoding of a whole PEM, DER or PKCS#12
+   * file.
+   */
   static boolean matches(byte[] content) {
     String text = FileText.strip(new String(content, FileText.charset(content)));
     try {

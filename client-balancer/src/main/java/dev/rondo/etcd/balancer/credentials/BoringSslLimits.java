@@ -10,27 +10,35 @@ import java.security.interfaces.EdECPublicKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes what needs the JDK's TLS. Netty's BoringSSL accepts no signatures by P-521 or Ed25519
- * keys, and has no setting for them.
+ * Recognizes the certificates and handshake failures for which the client has to use the JDK's TLS
+ * implementation instead of Netty's BoringSSL. BoringSSL accepts no signatures by P-521 or Ed25519
+ * keys, and Netty has no setting to enable them.
  */
 final class BoringSslLimits {
   private BoringSslLimits() {}
 
+  /** Returns whether the certificate has a key type that BoringSSL cannot handle. */
   static boolean exclude(X509Certificate certificate) {
     return certificate.getPublicKey() instanceof EdECPublicKey
         || (certificate.getPublicKey() instanceof ECPublicKey key
             && key.getParams().getCurve().getField().getFieldSize() == 521);
   }
 
-  /** Returns whether the JDK may succeed where this handshake has failed. */
+  /**
+   * Returns whether a handshake may have failed because of a key type that BoringSSL cannot handle,
+   * so that the JDK's TLS implementation may succeed.
+   */
   static boolean mayExplain(@Nullable Throwable failure) {
     return Causes.ofType(Exception.class, failure).anyMatch(BoringSslLimits::refusesAlgorithm)
-        && Security.getProviders("KeyAgreement.ECDH") != null; // a runtime image may lack it
+        && Security.getProviders("KeyAgreement.ECDH") != null; // a custom JRE may lack ECDH
   }
 
   /**
-   * The trust manager refuses the signature of an issuer, in words that differ between JDKs. For
-   * its own key, the server sends an alert, which has no type.
+   * Returns whether an exception may mean that a signature algorithm was rejected. There are two
+   * cases. If the CA has the unsupported key, the trust manager rejects the CA's signature; this
+   * method checks the exception's reason, because the message differs between JDKs. If the server
+   * has the unsupported key, the server sends a TLS alert, which has no exception type of its own
+   * and is recognized by its message.
    */
   private static boolean refusesAlgorithm(Exception cause) {
     return cause instanceof CertPathValidatorException invalid

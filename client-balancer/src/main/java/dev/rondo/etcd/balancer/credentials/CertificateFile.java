@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads certificates in PEM, DER and PKCS#7 form. Messages do not show the contents of a file. */
+/**
+ * Reads certificates in PEM, DER and PKCS#7 format. Error messages never include the contents of a
+ * file.
+ */
 public final class CertificateFile {
   private static final Set<String> LABELS =
       Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", "CMS");
@@ -21,7 +24,7 @@ public final class CertificateFile {
 
   private CertificateFile() {}
 
-  /** Returns the certificates of all files. Each must have at least one. */
+  /** Returns the certificates from all files. Each file must contain at least one certificate. */
   public static List<X509Certificate> readAll(List<Path> files, List<byte[]> contents) {
     List<X509Certificate> certificates = new ArrayList<>();
     for (int i = 0; i < files.size(); i++) {
@@ -30,7 +33,10 @@ public final class CertificateFile {
     return certificates;
   }
 
-  /** Returns the certificates in {@code file}, at least one. Ignores other PEM blocks. */
+  /**
+   * Returns the certificates in {@code file}, which must contain at least one. Ignores PEM blocks
+   * of other types, such as keys.
+   */
   static List<X509Certificate> read(Path file, byte[] content) {
     List<PemBlock> blocks = PemBlock.all(file, content);
     if (blocks.isEmpty() && PemBlock.isDer(content)) {
@@ -65,7 +71,11 @@ public final class CertificateFile {
     }
   }
 
-  /** The JDK has no type for this failure. If its text changes, the file counts as damaged. */
+  /**
+   * Returns whether the JDK has rejected a certificate because its issuer name is empty. The JDK
+   * has no exception type for this, so the message is checked. If a future JDK changes the message,
+   * the file is reported as damaged instead.
+   */
   private static boolean hasEmptyIssuer(CertificateException failure) {
     return String.valueOf(failure.getMessage()).contains("Empty issuer DN");
   }

@@ -37,13 +37,15 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials of a connection, which all its endpoints share. They can be reloaded while the
- * connection is open. Safe for use by many threads.
+ * Holds the TLS settings that all endpoints of a connection share: the trusted CAs, the client
+ * certificate, and the name to verify. A connection without TLS has a {@linkplain #plaintext
+ * plaintext} bundle. The certificates can be reloaded while the connection is open. Thread-safe.
  */
 public final class CredentialBundle {
   /**
-   * Matches the TLS alerts about a certificate from BoringSSL and the JDK. Netty's servers send
-   * {@code internal_error}.
+   * Matches the TLS alerts with which a server rejects the client certificate, as BoringSSL and the
+   * JDK word them. Includes {@code internal_error}, because Netty-based servers send that alert in
+   * this case.
    */
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile("alert.*(certificate|unknown_ca|internal_error)", Pattern.CASE_INSENSITIVE);
@@ -56,7 +58,9 @@ public final class CredentialBundle {
     JDK,
     /** Files that the application has chosen. */
     FILES,
-    /** A TLS context of the application, which does not reveal its CAs. */
+    /**
+     * A TLS context that the application has supplied. The client cannot see which CAs it trusts.
+     */
     CONTEXT
   }
 
@@ -65,7 +69,8 @@ public final class CredentialBundle {
   private volatile @Nullable SslContext context; // null for plaintext
   private volatile @Nullable Identity identity;
 
-  // Null for plaintext, and for a context of the user, whose identity is not known either.
+  // Null for plaintext. Also null if the application has supplied its own TLS context, in which
+  // case the client certificate is unknown too.
   private volatile @Nullable TrustManager trust;
   private boolean hasFallenBack; // guarded by this
 
@@ -82,10 +87,10 @@ public final class CredentialBundle {
   }
 
   /**
-   * Returns credentials with TLS.
+   * Returns credentials for connections with TLS.
    *
-   * @param trusted the certificates that may have signed those of the servers; empty for the JDK's
-   *     trust store
+   * @param trusted the CA certificates with which the servers' certificates are verified; empty to
+   *     use the JDK's trust store
    * @param identity the client certificate and its key, or null
    * @param fixedName the name against which all servers are verified; null to use the host of each
    *     endpoint
@@ -100,8 +105,8 @@ public final class CredentialBundle {
   }
 
   /**
-   * Returns credentials with the trust, the identity, the protocols and the cipher suites of {@code
-   * context}.
+   * Returns credentials that take the trusted CAs, the client certificate, the protocols and the
+   * cipher suites from {@code context}.
    *
    * @param fixedName the name against which all servers are verified; null to use the host of each
    *     endpoint
@@ -127,16 +132,16 @@ public final class CredentialBundle {
     return tls(wrapped, fixedName);
   }
 
-  /** Returns credentials with a context of Netty; see {@link #tls(SSLContext, String)}. */
+  /** Like {@link #tls(SSLContext, String)}, but takes Netty's {@code SslContext}. */
   public static CredentialBundle tls(SslContext context, @Nullable String fixedName) {
     return new CredentialBundle(context, TrustSource.CONTEXT, fixedName);
   }
 
   /**
-   * Uses other certificates for new connections. Existing connections do not change.
+   * Replaces the certificates that new connections use. Existing connections are not affected.
    *
-   * @throws IllegalArgumentException if the certificates or the key cannot be used; nothing has
-   *     changed then
+   * @throws IllegalArgumentException if the certificates or the key cannot be used; the bundle is
+   *     then unchanged
    */
   void reload(List<X509Certificate> trusted, @Nullable Identity identity) {
     boolean needsJdk =
@@ -165,10 +170,10 @@ public final class CredentialBundle {
   }
 
   /**
-   * Uses the JDK's TLS from now on if a handshake may have failed because of the kind of the
-   * server's keys.
+   * Switches this bundle permanently to the JDK's TLS implementation if a handshake may have failed
+   * because BoringSSL cannot handle the key type of the server or its CA.
    *
-   * @return whether another handshake may succeed
+   * @return whether it is worth retrying the handshake
    */
   public boolean fallBackToJdk(Status failure) {
     return BoringSslLimits.mayExplain(failure.getCause()) && fallBack();
@@ -188,9 +193,10 @@ public final class CredentialBundle {
   }
 
   /**
-   * Adds details of the client certificate to a failure if the server has refused that certificate,
-   * because the TLS alert does not give the reason. Also says if the JDK has refused a host name as
-   * such.
+   * Returns the failure with a more helpful description in two cases, and unchanged otherwise. If
+   * the server has rejected the client certificate, details of that certificate are added, because
+   * the TLS alert does not give the reason. If the JDK has rejected the host name as illegal, the
+   * description says so.
    */
   public Status explain(Status failure, Instant now) {
     if (isAboutIllegalName(failure.getCause())) {
@@ -208,7 +214,10 @@ public final class CredentialBundle {
             + (ours == null ? "the client presented no certificate" : ours.describe(now)));
   }
 
-  /** Returns the client certificate, if there is one and it is known. */
+  /**
+   * Returns the client certificate, or empty if there is none or the application has supplied its
+   * own TLS context.
+   */
   public Optional<ClientCertificate> certificate() {
     return Optional.ofNullable(identity).map(Identity::summary);
   }
@@ -217,7 +226,10 @@ public final class CredentialBundle {
     return trustSource;
   }
 
-  /** Returns whether all servers are verified against one name that the application has set. */
+  /**
+   * Returns whether the application has set {@code serverName}, so that all servers are verified
+   * against that one name.
+   */
   boolean hasServerName() {
     return authorityOverride != null;
   }
@@ -227,12 +239,18 @@ public final class CredentialBundle {
     return context != null && (trust == null || identity != null);
   }
 
-  /** Returns whether a server has refused the client certificate, or that there was none. */
+  /**
+   * Returns whether a handshake has failed because the server rejected the client certificate, or
+   * required a certificate and got none.
+   */
   public static boolean isAboutOurCertificate(@Nullable Throwable failure) {
     return hasCause(failure, SSLException.class, CERTIFICATE_ALERT);
   }
 
-  /** Returns whether the JDK has refused the name of the host, whatever the certificate says. */
+  /**
+   * Returns whether the JDK has rejected the host name as illegal, regardless of the names in the
+   * certificate. This happens, for example, if the name has an underscore.
+   */
   public static boolean isAboutIllegalName(@Nullable Throwable failure) {
     return hasCause(failure, CertificateException.class, ILLEGAL_NAME);
   }
@@ -244,9 +262,10 @@ public final class CredentialBundle {
   }
 
   /**
-   * Returns credentials for gRPC that use the current bundle for each handshake.
+   * Returns gRPC channel credentials that look up the current bundle for each handshake, so that
+   * the TLS settings can change without a new channel.
    *
-   * @param current returns either always plaintext or always TLS
+   * @param current returns the current bundle. It must not change between plaintext and TLS.
    */
   public static ChannelCredentials following(Supplier<CredentialBundle> current) {
     if (current.get().context == null) {
@@ -257,8 +276,8 @@ public final class CredentialBundle {
   }
 
   /**
-   * Returns the authority for requests to {@code endpoint}, whose certificate is verified against
-   * the same name.
+   * Returns the HTTP/2 authority for requests to {@code endpoint}. The server's certificate is
+   * verified against the host name in this authority.
    */
   public String authority(Endpoint endpoint) {
     if (authorityOverride == null) {

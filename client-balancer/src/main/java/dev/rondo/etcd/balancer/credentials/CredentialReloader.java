@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Checks the credential files of a connection, and updates the connection's bundle when they
- * change.
+ * Reads the certificate and key files of a connection again, and updates the connection's {@link
+ * CredentialBundle} if they have changed.
  *
- * <p>Trusted certificates and the client certificate are reloaded independently, so that a broken
- * key does not delay a new CA. Used by one thread at a time.
+ * <p>The trusted CAs and the client certificate are reloaded independently, so that a broken key
+ * does not block a new CA. Must be used by one thread at a time.
  */
 public final class CredentialReloader {
   private static final Logger log = ConnectionLog.get();
 
   private final CredentialBundle bundle;
   private final Consumer<? super ConnectionEvent.CredentialsReloaded> onReloaded;
-  private final Set<String> problems = new HashSet<>(); // those already logged
+  private final Set<String> problems = new HashSet<>(); // already logged, so not logged again
   private @Nullable FileBacked<List<X509Certificate>> trusted;
   private @Nullable FileBacked<Identity> identity;
 
   /**
-   * Creates a reloader for files that were read before.
+   * Creates a reloader for files that have already been read once.
    *
    * @param trusted the trusted certificates; null for the JDK's trust store
    * @param identity the client certificate and its key; null if there is none
-   * @param onReloaded called after the bundle was updated
+   * @param onReloaded is called after each update of the bundle
    */
   public CredentialReloader(
       @Nullable FileBacked<List<X509Certificate>> trusted,
@@ -45,12 +45,15 @@ public final class CredentialReloader {
     this.onReloaded = onReloaded;
   }
 
-  /** Reads the files, which blocks. */
+  /**
+   * Reads the files, and updates the bundle if they have changed. If the new files cannot be used,
+   * logs a warning and keeps the previous certificates. Blocks while it reads.
+   */
   public void reloadIfChanged() {
     Set<String> found = new HashSet<>();
     FileBacked<List<X509Certificate>> trustedNow = reread(trusted, found);
     FileBacked<Identity> identityNow = reread(identity, found);
-    // a file may have been written again with the same contents
+    // Compare the parsed values, because a rewritten file may hold the same certificates.
     boolean isNews =
         !Objects.equals(value(trustedNow), value(trusted))
             || !Objects.equals(value(identityNow), value(identity));
@@ -67,7 +70,8 @@ public final class CredentialReloader {
   }
 
   /**
-   * Returns the current contents of the files, or the previous ones if the files cannot be used.
+   * Returns the current contents of the files. If the files cannot be used, adds the reason to
+   * {@code found} and returns the previous contents.
    */
   private static <T> @Nullable FileBacked<T> reread(
       @Nullable FileBacked<T> before, Set<String> found) {

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A value that was read from files, and can be reloaded.
+ * A value that was parsed from files, and can be reloaded when the files change.
  *
- * @param files the files
- * @param parser creates the value from the contents of the files, in order; throws an {@link
- *     IllegalArgumentException} that names the file if one is invalid
- * @param contents the contents, to detect changes. Times and sizes are not sufficient, for example
- *     if a whole directory is replaced.
- * @param value the value
+ * @param files the files to read
+ * @param parser creates the value from the contents of the files, which it gets in the order of
+ *     {@code files}. If a file is invalid, it throws an {@link IllegalArgumentException} whose
+ *     message includes the file name.
+ * @param contents the bytes of each file, which are kept to detect changes. Modification times and
+ *     sizes are not sufficient, for example if a whole directory is replaced.
+ * @param value the parsed value
  */
 public record FileBacked<T>(
     List<Path> files, Function<List<byte[]>, T> parser, List<byte[]> contents, T value) {
@@ -55,7 +56,7 @@ public record FileBacked<T>(
     return contents;
   }
 
-  /** Does not show the value, which may be secret. */
+  /** Omits the value, which may be secret. */
   @Override
   public String toString() {
     return "FileBacked" + files;

@@ -4,7 +4,10 @@ import dev.rondo.etcd.balancer.internal.FileText;
 import java.nio.CharBuffer;
 import java.util.function.Function;
 
-/** A copy of the password of a key or a key store. It may itself have been read from a file. */
+/**
+ * Holds a copy of the password for a private key or a key store. The application may have read the
+ * password from a file, so it may end with a line break that is not part of the password.
+ */
 public final class FilePassword {
   private final char[] given;
   private final char[] trimmed;
@@ -15,9 +18,11 @@ public final class FilePassword {
   }
 
   /**
-   * Opens a file with the password as it was given or, if that fails, without its line end.
+   * Calls {@code opener} with the password as it was given. If that fails and the password has a
+   * trailing line break, tries again without the line break.
    *
-   * @param opener throws an {@link IllegalArgumentException} if it cannot open the file
+   * @param opener opens the key or key store, and throws an {@link IllegalArgumentException} if it
+   *     cannot
    */
   public <T> T open(Function<char[], T> opener) {
     try {

@@ -10,7 +10,7 @@ import java.util.List;
  * A client certificate and its private key.
  *
  * @param key the private key
- * @param chain the client certificate first, followed by those that signed it
+ * @param chain the client certificate, followed by the CA certificates in its chain
  */
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
   public Identity {
@@ -22,13 +22,16 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     return chain.get(0);
   }
 
-  /** Returns what users see of the certificate. */
+  /** Returns the certificate's subject and expiry time, in the form that the public API exposes. */
   ClientCertificate summary() {
     return new ClientCertificate(
         certificate().getSubjectX500Principal().getName(), certificate().getNotAfter().toInstant());
   }
 
-  /** Describes the owner of the certificate, and whether it has expired or is not yet valid. */
+  /**
+   * Describes the certificate for an error message. The text has the subject, and says whether the
+   * certificate has expired or is not yet valid. If neither applies, it gives the issuer.
+   */
   String describe(Instant now) {
     X509Certificate ours = certificate();
     String who = "the client certificate " + ours.getSubjectX500Principal();
@@ -43,7 +46,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     return who + " was issued by " + ours.getIssuerX500Principal();
   }
 
-  /** Does not show the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "Identity[" + certificate().getSubjectX500Principal() + "]";

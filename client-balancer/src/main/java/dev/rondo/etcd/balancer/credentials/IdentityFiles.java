@@ -9,14 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an {@link Identity} of a key file and a file with certificates in any order. */
+/**
+ * Builds an {@link Identity} from a key file and a certificate file. The certificates in the file
+ * may be in any order.
+ */
 public final class IdentityFiles {
   private IdentityFiles() {}
 
   /**
-   * Returns the first key in {@code keyFile} with the first certificate that it belongs to.
+   * Returns an identity made of the first key in {@code keyFile} and the first certificate in
+   * {@code chainFile} that matches this key.
    *
-   * @param password the password of the key; null if it is not encrypted
+   * @param password the key's password; null if the key is not encrypted
    */
   public static Identity read(
       Path chainFile, byte[] chain, Path keyFile, byte[] key, @Nullable FilePassword password) {
@@ -44,7 +48,10 @@ public final class IdentityFiles {
             + ")");
   }
 
-  /** Returns {@code own}, followed by the certificates that lead from it to its CA. */
+  /**
+   * Returns the certificate chain: {@code own}, then its issuer, and so on, as far as {@code all}
+   * contains the issuers.
+   */
   private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> all) {
     List<X509Certificate> chain = new ArrayList<>();
     Optional<X509Certificate> next = Optional.of(own);

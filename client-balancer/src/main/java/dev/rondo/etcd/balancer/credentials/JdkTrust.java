@@ -14,10 +14,10 @@ public final class JdkTrust {
   private JdkTrust() {}
 
   /**
-   * Returns whether a CA in the JDK's trust store has issued this server certificate. Blocks,
-   * because it may read the store.
+   * Returns whether a CA in the JDK's trust store has issued this server certificate. May block,
+   * because it may have to read the trust store.
    *
-   * @param chain not empty; begins with the server's own certificate
+   * @param chain the server's certificate, followed by the rest of its chain; must not be empty
    */
   public static boolean accepts(List<X509Certificate> chain) {
     try {
@@ -28,7 +28,7 @@ public final class JdkTrust {
       jdk.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY_KEY_EXCHANGE);
       return true;
     } catch (GeneralSecurityException | IOException e) {
-      return false; // a store that cannot be read accepts no certificate either
+      return false; // also if the trust store cannot be read
     }
   }
 }

@@ -23,11 +23,11 @@ final class KeyPairs {
     if (key instanceof RSAKey ours
         && certified instanceof RSAKey theirs
         && !ours.getModulus().equals(theirs.getModulus())) {
-      return false; // also for RSASSA-PSS, which has no signature below
+      return false; // also covers RSASSA-PSS, which is not in SIGNATURES
     }
     String algorithm = SIGNATURES.get(key.getAlgorithm());
     if (algorithm == null) {
-      return true; // cannot be checked here, so the handshake may fail
+      return true; // cannot be checked here; a mismatch will fail the handshake
     }
     byte[] probe = "rondo".getBytes(US_ASCII);
     try {

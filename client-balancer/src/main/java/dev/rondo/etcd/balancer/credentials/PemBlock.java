@@ -13,25 +13,33 @@ import java.util.regex.Pattern;
  *
  * @param label the label after BEGIN
  * @param content the decoded content
- * @param isOldEncryption whether the block is encrypted in OpenSSL's old format, which has headers
- *     of its own
- * @param hasEscapedLineEnds whether the block has a backslash and an n in place of line ends
+ * @param isOldEncryption whether the block is encrypted in OpenSSL's legacy format, which has a
+ *     {@code Proc-Type} header
+ * @param hasEscapedLineEnds whether the block has the two characters {@code \n} in place of line
+ *     breaks
  */
 @SuppressWarnings("ArrayRecordComponent") // blocks are never compared
 record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean hasEscapedLineEnds) {
-  /** The third group is missing if the block has no end. */
+  /**
+   * Matches a block. The groups are the label, the body, and the label of the END line. The third
+   * group is null if the block has no matching END line.
+   */
   private static final Pattern BLOCK =
       Pattern.compile(
           "-----BEGIN ([^-]+)-----(.*?)(?:-----END (\\1)-----|-----|\\z)", Pattern.DOTALL);
 
-  /** Messages show labels. If the dashes after a label are missing, the key follows it directly. */
+  /**
+   * Limits a label to one short line, because error messages include labels. If the dashes after a
+   * label are missing, the key material would be taken for part of the label, and must not end up
+   * in a message.
+   */
   private static final Pattern LABEL = Pattern.compile(".{1,40}");
 
   /**
-   * Returns all blocks. Ignores the text between them.
+   * Returns all blocks in a file. Ignores the text between the blocks.
    *
-   * @throws IllegalArgumentException if a block has a damaged first line or no end, for example
-   *     because the file is still being written
+   * @throws IllegalArgumentException if a block has a damaged BEGIN line or no END line, for
+   *     example because the file is still being written
    */
   static List<PemBlock> all(Path file, byte[] content) {
     List<PemBlock> blocks = new ArrayList<>();
@@ -57,7 +65,10 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
     return blocks;
   }
 
-  /** Refuses a block that was copied from JSON or from a variable together with its escapes. */
+  /**
+   * Rejects a block whose line breaks are escaped as {@code \n}, which happens when PEM text is
+   * copied from JSON or from a variable.
+   */
   void requireRealLineEnds(Path file) {
     if (hasEscapedLineEnds) {
       throw new IllegalArgumentException(
@@ -69,10 +80,13 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
 
   /** Returns whether {@code content} starts like DER, the binary form that PEM blocks encode. */
   static boolean isDer(byte[] content) {
-    return content.length > 0 && content[0] == 0x30; // the tag of a sequence
+    return content.length > 0 && content[0] == 0x30; // the ASN.1 tag of a SEQUENCE
   }
 
-  /** Returns an empty array for invalid Base64, which the parser of the content then reports. */
+  /**
+   * Decodes the body of a block. Returns an empty array if the Base64 is invalid, so that the
+   * certificate or key parser reports the block as damaged.
+   */
   private static byte[] decoded(String body) {
     try {
       return Base64.getMimeDecoder().decode(body);
@@ -81,7 +95,7 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
     }
   }
 
-  /** Does not show the content. */
+  /** Omits the content, which may be a private key. */
   @Override
   public String toString() {
     return "PemBlock[" + label + "]";

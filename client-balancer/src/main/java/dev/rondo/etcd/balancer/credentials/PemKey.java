@@ -18,10 +18,10 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** A private key from a PEM file. Error messages do not show the contents of the file. */
+/** A private key from a PEM file. Error messages never include the contents of the file. */
 final class PemKey {
   private final byte[] encoded;
-  private final @Nullable String algorithm; // null for PKCS#8, which names it itself
+  private final @Nullable String algorithm; // null for PKCS#8, which includes the algorithm
 
   private PemKey(byte[] encoded, @Nullable String algorithm) {
     this.encoded = encoded;
@@ -76,7 +76,10 @@ final class PemKey {
             + " (openssl pkcs8 -topk8 may convert it)");
   }
 
-  /** Returns the key; empty if it is damaged, or of another algorithm than {@code certified}. */
+  /**
+   * Decodes the key with the algorithm of {@code certified}, the certificate's public key. Returns
+   * empty if the key is damaged or uses a different algorithm.
+   */
   Optional<PrivateKey> decodeLike(PublicKey certified) {
     if (algorithm != null && !algorithm.equals(certified.getAlgorithm())) {
       return Optional.empty();
@@ -100,7 +103,8 @@ final class PemKey {
   }
 
   private static byte[] decrypt(Path file, byte[] content, char[] password) {
-    // JDK 17 accepts no others, and later versions may encode them differently
+    // JDK 17 accepts only printable ASCII here, and later versions may encode other characters
+    // differently.
     if (!CharBuffer.wrap(password)
         .chars()
         .allMatch(character -> character >= ' ' && character <= '~')) {
@@ -116,7 +120,7 @@ final class PemKey {
       AlgorithmParameters parameters = info.getAlgParameters();
       String algorithm =
           parameters != null && parameters.getAlgorithm().equals("PBES2")
-              ? parameters.toString() // the names of the hash and of the cipher
+              ? parameters.toString() // includes the names of the hash and the cipher
               : info.getAlgName();
       key = SecretKeyFactory.getInstance(algorithm).generateSecret(opening);
       cipher = Cipher.getInstance(algorithm);

@@ -14,11 +14,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** Reads PKCS#12 files. Error messages do not show the contents of a file. */
+/** Reads PKCS#12 files. Error messages never include the contents of a file. */
 public final class Pkcs12 {
   private Pkcs12() {}
 
-  /** Returns the certificates that are marked as trusted, at least one. */
+  /** Returns the certificates that are marked as trusted. The file must contain at least one. */
   public static List<X509Certificate> trusted(Path file, byte[] content, char[] password) {
     KeyStore store = load(file, content, password, "trustStore");
     List<X509Certificate> trusted = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class Pkcs12 {
     return trusted;
   }
 
-  /** Returns the only private key with its certificate chain. */
+  /** Returns the private key with its certificate chain. The file must contain exactly one key. */
   public static Identity identity(Path file, byte[] content, char[] password) {
     KeyStore store = load(file, content, password, "keyStore");
     try {

@@ -5,8 +5,8 @@ import java.security.PublicKey;
 import java.util.Arrays;
 
 /**
- * Converts private keys from the older PEM formats to PKCS#8 (RFC 5958), which adds the name of the
- * algorithm and is the only format that Java reads.
+ * Converts private keys from the older PEM formats to PKCS#8 (RFC 5958), the only format that Java
+ * reads. PKCS#8 wraps the key together with an identifier of its algorithm.
  */
 final class Pkcs8 {
   private static final int OCTET_STRING = 0x04;
@@ -27,8 +27,9 @@ final class Pkcs8 {
   }
 
   /**
-   * Returns the first element of a SubjectPublicKeyInfo (RFC 5280). For RSA and EC keys, it is
-   * shorter than 128 bytes, so its length is a single byte.
+   * Returns the algorithm identifier of an encoded public key, which is the first element of its
+   * SubjectPublicKeyInfo (RFC 5280). For RSA and EC keys, this element is shorter than 128 bytes,
+   * so its length field is a single byte.
    */
   private static byte[] algorithm(byte[] publicKey) {
     int start = publicKey[1] < 0 ? 2 + (publicKey[1] & 0x7f) : 2;
@@ -39,7 +40,7 @@ final class Pkcs8 {
     int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
     ByteArrayOutputStream element = new ByteArrayOutputStream();
     element.write(tag);
-    if (length >= 0x80) { // then the number of its bytes comes first
+    if (length >= 0x80) { // DER's long form: first the size of the length field
       element.write(length > 0xff ? 0x82 : 0x81);
     }
     if (length > 0xff) {

@@ -9,12 +9,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Delegates to an SSL context that can be replaced. gRPC keeps one context for the lifetime of its
- * channel.
+ * An SSL context that delegates to another context, which can be replaced. This indirection is
+ * needed because gRPC keeps the same context for the lifetime of its channel.
  *
- * <p>A new context starts without TLS sessions. Replacing only the key and trust managers within a
- * context would not be sufficient, because a resumed session keeps its old identity and is not
- * verified again.
+ * <p>The whole delegate is replaced, because a new context has no cached TLS sessions. Replacing
+ * only the key and trust managers within one context would not be sufficient: a resumed session
+ * keeps the old client certificate, and its server is not verified again.
  */
 final class ReloadableSslContext extends SslContext {
   private final Supplier<SslContext> current;
@@ -34,7 +34,7 @@ final class ReloadableSslContext extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Netty offers nothing else
+  @SuppressWarnings("deprecation") // Netty has no replacement for this type
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return current.get().applicationProtocolNegotiator();
   }

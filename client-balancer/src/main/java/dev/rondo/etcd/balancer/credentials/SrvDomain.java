@@ -7,32 +7,45 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The domain in which a connection looks up SRV records, and the targets outside that domain which
- * DNS has returned. Thread-safe.
+ * Decides how the certificate of an SRV target (a host that a DNS SRV record points to) is
+ * verified. Holds the domain in which the connection looks up its SRV records, and remembers the
+ * targets that are outside this domain. Thread-safe.
  *
- * <p>DNS responses can be forged, and anybody can get a certificate for a host of their own from a
- * public CA. A certificate for a target outside the domain therefore proves nothing.
+ * <p>DNS responses can be forged, and anybody can get a certificate for their own host from a
+ * public CA. So if a target is outside the domain, a public certificate for the target's own name
+ * proves nothing.
  *
- * <p>A connection shares this object with the connections that are opened from it, and no target is
- * ever forgotten. So a target does not become trusted when its URL is copied into another endpoint
- * list, as {@code ClusterClient.replace} does.
+ * <p>A connection shares this object with the connections that are opened from it, and targets are
+ * never forgotten. A target therefore does not become trusted when its URL is copied into another
+ * endpoint list, as {@code ClusterClient.replace} does.
  */
 public final class SrvDomain {
-  /** Limits the memory that forged DNS responses can take. */
+  /**
+   * Limits how many targets are remembered, so that forged DNS responses cannot exhaust the memory.
+   */
   static final int MAX_TARGETS = 1_000;
 
-  /** Excludes characters that could end the host name early when an authority is parsed. */
+  /**
+   * Matches the host names that may count as inside the domain. Excludes characters that could end
+   * the host name early when it is parsed as part of an authority.
+   */
   private static final Pattern HOST_NAME = Pattern.compile("[a-z0-9._-]+");
 
-  /** How the domain affects the verification of one host. */
+  /** How the certificate of one host is verified. */
   public enum TargetRule {
-    /** The domain has no effect, because the application has chosen the name to verify. */
+    /**
+     * The usual verification applies. Either the application has set {@code serverName}, or the
+     * host is inside the domain, or the host does not come from an SRV record.
+     */
     NONE,
     /** The certificate is verified against the domain instead of the host. */
     VERIFY_DOMAIN,
-    /** The certificate is verified against the host, and the client warns once. */
+    /** The certificate is verified against the host, and the client logs a warning once. */
     WARN,
-    /** The issuer of the certificate decides between {@link #VERIFY_DOMAIN} and {@link #WARN}. */
+    /**
+     * The rule depends on who issued the certificate: {@link #VERIFY_DOMAIN} applies if the JDK's
+     * trust store accepts the certificate, and {@link #WARN} otherwise.
+     */
     CHECK_ISSUER
   }
 
@@ -64,7 +77,10 @@ public final class SrvDomain {
     }
   }
 
-  /** Records that the JDK's trust store has accepted a certificate of this target. */
+  /**
+   * Records that this target has a certificate from a public CA, that is, one that the JDK's trust
+   * store accepts.
+   */
   public synchronized void addPublicTarget(String host) {
     publicTargets.add(host);
   }
@@ -103,7 +119,8 @@ public final class SrvDomain {
   }
 
   /**
-   * A bounded set. Once it is full, every host counts as a member, which is the stricter result.
+   * A set of host names with a size limit. Once the set is full, it claims to contain every host,
+   * which errs on the side of stricter verification.
    */
   private static final class HostSet {
     private final Set<String> hosts = new HashSet<>();

@@ -16,12 +16,16 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Adds host names with an underscore to the JDK's trust manager, which refuses them whatever the
- * certificate says. The JDK still verifies the chain, and the certificate must list exactly that
- * name. All other hosts are left to the JDK.
+ * Wraps the JDK's trust manager to support host names with an underscore, which the JDK rejects
+ * even if the certificate includes them. For such a host, the JDK still verifies the certificate
+ * chain, and this class checks that the certificate lists exactly that name. The JDK alone verifies
+ * all other hosts.
  */
 final class UnderscoreTrustManager extends X509ExtendedTrustManager {
-  /** gRPC cannot parse such a host either, and leaves the port on it. */
+  /**
+   * Matches a host name with an underscore. The name may be followed by a port, because gRPC cannot
+   * parse such a name and therefore does not remove the port.
+   */
   private static final Pattern HOST = Pattern.compile("([\\w.-]*_[\\w.-]*?)\\.?(:\\d+)?");
 
   private static final int DNS_NAME = 2; // the type of a subject alternative name
@@ -32,7 +36,10 @@ final class UnderscoreTrustManager extends X509ExtendedTrustManager {
     this.jdk = jdk;
   }
 
-  /** Returns a manager that trusts these certificates, or the JDK's if there are none. */
+  /**
+   * Returns a trust manager that trusts these certificates, or the JDK's trust store if the list is
+   * empty.
+   */
   static TrustManager trusting(List<X509Certificate> trusted)
       throws GeneralSecurityException, IOException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -8,15 +8,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Selects which priority groups of endpoints are in use: the first one, and each further one while
- * no endpoint of a better group is connected. A further group is added once all endpoints before it
- * have failed, or if none is connected within a second. Confined to one thread.
+ * Selects which endpoints are in use when the endpoints come in groups of different priority, such
+ * as the member list and its fallback endpoints, or SRV records with different priorities.
+ *
+ * <p>The group with the highest priority is always active. While no endpoint is connected, the next
+ * group is added as soon as all active endpoints have failed, or after one second at the latest.
+ * Once an endpoint is connected, the groups with a lower priority than its own are deactivated. Not
+ * thread-safe.
  */
 final class ActiveEndpointGroups {
+  /** How long the active endpoints get to connect before the next group is added. */
   static final Duration JOIN_TIMEOUT = Duration.ofSeconds(1);
 
   private final Set<Endpoint> connected = new HashSet<>();
-  private final Set<Endpoint> failed = new HashSet<>(); // and not connected since
+  private final Set<Endpoint> failed = new HashSet<>(); // failed, and not connected since
   private List<List<Endpoint>> groups = List.of();
   private int activeCount = 1;
   private long waitingSince; // when the wait for a connected endpoint started
@@ -25,15 +30,16 @@ final class ActiveEndpointGroups {
     waitingSince = now;
   }
 
-  /** Returns the active endpoints without duplicates, the best first. */
+  /** Returns the active endpoints without duplicates, highest priority first. */
   List<Endpoint> endpoints() {
     return groups.stream().limit(activeCount).flatMap(List::stream).distinct().toList();
   }
 
   /**
-   * Replaces the groups. Connected endpoints stay active until better ones are connected.
+   * Replaces the groups. A connected endpoint that is still in one of the groups stays active until
+   * an endpoint with a higher priority is connected.
    *
-   * @param changed the new groups, the best first
+   * @param changed the new groups, highest priority first
    */
   void groups(List<List<Endpoint>> changed, long now) {
     groups = changed.stream().filter(group -> !group.isEmpty()).toList();
@@ -61,7 +67,7 @@ final class ActiveEndpointGroups {
     update(now);
   }
 
-  /** Activates the next group if it is due. */
+  /** Deactivates the groups that are no longer needed, or activates the next group if it is due. */
   void update(long now) {
     for (int i = 0; i < groups.size(); i++) {
       if (groups.get(i).stream().anyMatch(connected::contains)) {

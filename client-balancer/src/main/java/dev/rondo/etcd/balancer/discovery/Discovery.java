@@ -29,11 +29,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the endpoints of a connection in line with DNS and the member list, until the user sets a
- * list.
+ * Keeps the endpoints of a connection up to date with DNS SRV records and the cluster's member
+ * list. Discovery stops permanently when the application sets its own list with {@code
+ * replaceEndpoints}.
  *
- * <p>All state is confined to the connection's scheduler, except for volatile fields. DNS lookups
- * run on threads that may block.
+ * <p>The configured endpoints, whether fixed or from SRV records, are called <i>seeds</i>. If the
+ * client follows the member list, the members' URLs take priority, and the seeds are the fallback.
+ *
+ * <p>All state is confined to the connection's scheduler thread, except for the volatile fields.
+ * DNS lookups run on threads that may block.
  */
 public final class Discovery {
   private static final Logger log = ConnectionLog.get();
@@ -52,7 +56,7 @@ public final class Discovery {
 
   private final boolean usesDns;
   private final ActiveEndpointGroups groups;
-  private final Map<String, String> failures = new HashMap<>(); // by source, since its last success
+  private final Map<String, String> failures = new HashMap<>(); // each source's current failure
   private List<Endpoint> members = List.of();
   private List<Endpoint> installed;
 
@@ -63,12 +67,12 @@ public final class Discovery {
   private volatile boolean isStopped;
 
   /**
-   * Creates a discovery that waits for {@link #start}.
+   * Creates an instance that does nothing until {@link #start} is called.
    *
-   * @param calls reads the member list
-   * @param lookups runs DNS lookups, which block
-   * @param channel uses the endpoints that are found
-   * @param events is notified of changes and failures
+   * @param calls is used to read the member list
+   * @param lookups runs the DNS lookups, which block
+   * @param channel receives the endpoints that are found
+   * @param events is notified of endpoint changes and failed lookups
    */
   public Discovery(
       EndpointSource source,
@@ -112,7 +116,10 @@ public final class Discovery {
     return seeds.stream().flatMap(List::stream).anyMatch(LocalHost::isNamedBy);
   }
 
-  /** Starts, if the endpoints are discovered. The channel must have been started. */
+  /**
+   * Starts the periodic lookups. Does nothing if the connection uses neither SRV records nor the
+   * member list. The channel must have been started.
+   */
   public void start() {
     if (!refreshes.isEmpty()) {
       onScheduler(this::update);
@@ -121,8 +128,9 @@ public final class Discovery {
   }
 
   /**
-   * Stops permanently: the endpoints do not change any more. Synchronized with {@link #replace}, so
-   * that a list that the user sets afterwards is not replaced.
+   * Stops discovery permanently. This method is synchronized with {@link #replace}, so that a
+   * lookup which is still running cannot overwrite an endpoint list that the application sets
+   * afterwards.
    */
   public synchronized void stop() {
     channel.cluster().setDiscovered(null);
@@ -131,12 +139,15 @@ public final class Discovery {
     pendingMemberList.cancel(false);
   }
 
-  /** Returns why DNS has no endpoint, or cannot be queried; empty if the last lookup succeeded. */
+  /**
+   * Returns why the last SRV lookup found no endpoints, or that the first lookup is still running.
+   * Returns empty if the last lookup succeeded, or if DNS discovery is not in use.
+   */
   public Optional<String> dnsFailure() {
     return dnsFailure.isEmpty() || isStopped ? Optional.empty() : Optional.of(dnsFailure);
   }
 
-  /** Called on any thread when the status of an endpoint has changed. */
+  /** Handles a change in the status of an endpoint. May be called on any thread. */
   public void onChange() {
     if (!refreshes.isEmpty()) {
       onScheduler(this::update);
@@ -157,7 +168,7 @@ public final class Discovery {
   }
 
   private void onScheduler(Runnable task) {
-    scheduler.after(Duration.ZERO, task); // not after the close
+    scheduler.after(Duration.ZERO, task); // does not run once the connection is closed
   }
 
   private CompletableFuture<Duration> queryDns(EndpointSource.Srv srv, SrvLookup lookup) {
@@ -222,7 +233,8 @@ public final class Discovery {
   }
 
   /**
-   * Reports a failure unless the previous one had the same reason. Returns whether it was reported.
+   * Sends a {@code DiscoveryFailed} event, unless the previous lookup from this source failed for
+   * the same reason. Returns whether the event was sent.
    */
   private boolean reportFailure(String source, String reason) {
     if (isStopped || reason.equals(failures.put(source, reason))) {

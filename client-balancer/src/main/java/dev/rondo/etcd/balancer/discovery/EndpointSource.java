@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Describes where a connection gets its endpoints from.
  *
  * @param scheme the scheme of all endpoints
- * @param fixed the configured endpoints; empty if {@code srv} finds them
- * @param srv finds the endpoints in DNS; null if they are configured
+ * @param fixed the configured endpoints; empty if they come from SRV records
+ * @param srv the SRV records to look up; null if the endpoints are fixed
  * @param members how to follow the member list; null if it is not used
- * @param allowsNewCluster whether a majority of the endpoints, or the only one, may change the
- *     cluster id
+ * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether a new cluster ID is
+ *     already accepted when a majority of the endpoints, or the only endpoint, reports it
  */
 public record EndpointSource(
     Endpoint.Scheme scheme,
@@ -24,26 +24,28 @@ public record EndpointSource(
     @Nullable Srv srv,
     @Nullable Members members,
     boolean allowsNewCluster) {
-  /** Returns a source of just these endpoints, of which there is at least one. */
+  /** Returns a source with only these fixed endpoints. The list must not be empty. */
   public static EndpointSource of(List<Endpoint> fixed) {
     return new EndpointSource(fixed.get(0).scheme(), fixed, null, null, false);
   }
 
   /**
-   * The SRV records of a cluster.
+   * Identifies the DNS SRV records of a cluster.
    *
-   * @param service the full name of the service
-   * @param otherService the service of the same cluster with TLS instead of plaintext, or the
-   *     reverse
-   * @param domain is notified of each target
+   * @param service the full name of the SRV records, such as {@code _etcd-client._tcp.example.com}
+   * @param otherService the name of the cluster's TLS records if {@code service} is for plaintext,
+   *     and vice versa. It is looked up only to improve the error message when {@code service} has
+   *     no records.
+   * @param domain is told about each target that DNS returns
    */
   public record Srv(String service, String otherService, SrvDomain domain) {}
 
   /**
-   * How to follow the member list.
+   * The settings for following the cluster's member list.
    *
-   * @param interval the time between two reads
-   * @param mapping returns the URL to use for an advertised one, or empty to skip it
+   * @param interval the time between two reads of the member list
+   * @param mapping maps an advertised URL to the URL that the client should use, or to empty to
+   *     skip it
    */
   public record Members(Duration interval, Function<String, Optional<String>> mapping) {}
 }

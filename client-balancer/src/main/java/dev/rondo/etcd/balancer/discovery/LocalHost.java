@@ -6,21 +6,23 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * Detects endpoints that refer to the local machine, and so to a different machine on each client.
+ * Detects endpoints that refer to the local machine, such as {@code localhost}. If a member
+ * advertises such a URL, the URL leads each client to its own machine, which may not be the
+ * member's.
  */
 final class LocalHost {
   private LocalHost() {}
 
   /**
-   * Whether the endpoint has a loopback or wildcard address, or is a Unix domain socket. Does not
-   * resolve names.
+   * Returns whether the endpoint is {@code localhost}, a loopback or wildcard address, or a Unix
+   * domain socket. Does not resolve host names.
    */
   static boolean isNamedBy(Endpoint endpoint) {
     if (endpoint.scheme().isSocketFile() || endpoint.host().equals("localhost")) {
       return true;
     }
     if (HostLookup.mayBlock(endpoint)) {
-      return false; // another name
+      return false; // a host name other than localhost
     }
     String withoutZone = endpoint.host().replaceFirst("%.*", "");
     InetAddress address = new InetSocketAddress(withoutZone, endpoint.port()).getAddress();

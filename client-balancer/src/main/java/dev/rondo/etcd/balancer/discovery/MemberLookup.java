@@ -19,7 +19,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Reads the endpoints from the cluster's member list. Supports one request at a time. */
+/**
+ * Reads the cluster's member list, and extracts the endpoints of the voting members from it.
+ * Supports one request at a time.
+ */
 final class MemberLookup {
   private static final Logger log = ConnectionLog.get();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -28,13 +31,14 @@ final class MemberLookup {
   private final Endpoint.Scheme scheme;
   private final BooleanSupplier mayBeLocal;
   private final KnownCluster cluster;
-  private volatile boolean isIdRequired; // once a list had one; those of etcd's proxy may not
+  private volatile boolean isIdRequired; // once a list had a cluster ID; etcd's proxy may omit it
 
   /**
    * Creates a lookup.
    *
-   * @param mapping returns the URL to use for an advertised one, or empty to skip it
-   * @param mayBeLocal whether endpoints on the local machine may be used
+   * @param mapping maps an advertised URL to the URL that the client should use, or to empty to
+   *     skip it
+   * @param mayBeLocal returns whether advertised URLs that refer to the local machine may be used
    */
   MemberLookup(
       Function<String, Optional<String>> mapping,
@@ -47,7 +51,7 @@ final class MemberLookup {
     this.cluster = cluster;
   }
 
-  /** The member list is from another cluster than before. */
+  /** Thrown if the member list comes from a different cluster than the one that the client uses. */
   static final class MemberListMismatchException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -72,7 +76,10 @@ final class MemberLookup {
             answer -> answer);
   }
 
-  /** Returns why a lookup has failed. The usual advice for a large response would not help here. */
+  /**
+   * Returns why a lookup has failed. An oversized response gets its own text, because the usual
+   * advice for {@code RESPONSE_TOO_LARGE} would not help here.
+   */
   static String reason(@Nullable Throwable failure) {
     if (failure instanceof EtcdException known && known.code() == Code.RESPONSE_TOO_LARGE) {
       return "the member list is larger than %d KiB, which indicates a broken server or proxy"
@@ -82,9 +89,11 @@ final class MemberLookup {
   }
 
   /**
-   * Returns the endpoints in a response, at least one.
+   * Returns the usable endpoints of the voting members that have been started. The list is never
+   * empty.
    *
-   * @throws RuntimeException if there are none, or if the response is from another cluster
+   * @throws RuntimeException if there is no usable endpoint, or if the response is from another
+   *     cluster
    */
   List<Endpoint> endpoints(MemberListResponse answer) {
     long seen = answer.getHeader().getClusterId();

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Repeats a request when its last result has expired, and more often while endpoints are
- * disconnected. Never makes two requests at the same time. Confined to one thread.
+ * Repeats a lookup when its last result has expired, and more often while an endpoint is
+ * disconnected. Never runs two requests at the same time. Not thread-safe.
  */
 final class PeriodicRefresh {
   private final Duration disconnectedInterval;
@@ -18,9 +18,10 @@ final class PeriodicRefresh {
   /**
    * Creates a refresh whose first request is due immediately.
    *
-   * @param disconnectedInterval the time between two requests while endpoints are disconnected
-   * @param request starts a request without blocking; its future may complete on any thread, must
-   *     not fail, and has the time until the next request
+   * @param disconnectedInterval the longest time between two requests while an endpoint is
+   *     disconnected
+   * @param request starts a request without blocking, and returns a future of the interval until
+   *     the next request. The future may complete on any thread, and must not fail.
    */
   PeriodicRefresh(
       Duration disconnectedInterval, Supplier<CompletableFuture<Duration>> request, long now) {
@@ -30,9 +31,10 @@ final class PeriodicRefresh {
   }
 
   /**
-   * Makes a request if one is due.
+   * Starts a request if one is due.
    *
-   * @param isDisconnected whether an endpoint is disconnected, which a new result may change
+   * @param isDisconnected whether any endpoint is disconnected. If so, requests are more frequent,
+   *     because a new result may replace that endpoint.
    */
   void update(boolean isDisconnected, long now) {
     if (!last.isDone()) {

@@ -15,10 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds the endpoints of a service in DNS.
+ * Finds the endpoints of a cluster in its DNS SRV records.
  *
- * @param seed for the order of the endpoints, which differs between connections, so that not all of
- *     them send their first calls to the same member
+ * @param seed the random seed for shuffling the endpoints. It differs between connections, so that
+ *     they do not all send their first calls to the same member.
  */
 record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, long seed) {
   static final Duration MIN_TTL = Duration.ofSeconds(5);
@@ -27,7 +27,8 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
   /**
    * The result of a lookup.
    *
-   * @param groups the endpoints by priority, the best first; at least one group
+   * @param groups the endpoints grouped by SRV priority, the most preferred group first; never
+   *     empty
    * @param ttl how long the result is valid
    */
   record SrvAnswer(List<List<Endpoint>> groups, Duration ttl) {}
@@ -47,7 +48,7 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
     return new SrvAnswer(groups, ttl(records));
   }
 
-  /** Returns a group for each priority, the smallest number first. */
+  /** Groups the endpoints by SRV priority. The lowest number, which is preferred, comes first. */
   List<List<Endpoint>> groups(List<SrvRecord> records) {
     SortedMap<Integer, List<SrvRecord>> groups = new TreeMap<>();
     for (SrvRecord record : records) {
@@ -58,7 +59,10 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
     return groups.values().stream().map(this::endpoints).toList();
   }
 
-  /** Returns the endpoints in an order that is random, but the same for each lookup. */
+  /**
+   * Returns the endpoints in a shuffled order, which is the same each time this connection looks up
+   * the same records.
+   */
   private List<Endpoint> endpoints(List<SrvRecord> group) {
     List<Endpoint> endpoints =
         new ArrayList<>(

@@ -1,10 +1,9 @@
 /**
- * Finds the endpoints of a connection in DNS or in the member list, and follows their changes. Not
- * for users.
+ * Finds the endpoints of a connection in DNS SRV records or in the cluster's member list, and keeps
+ * them up to date. This package is internal.
  *
- * <p>Start with {@link dev.rondo.etcd.balancer.discovery.Discovery}.
- *
- * <p>It asks {@code SrvLookup} and {@code MemberLookup}; see {@code docs/decisions/connections.md}.
+ * <p>Start with {@link dev.rondo.etcd.balancer.discovery.Discovery}, which periodically runs {@code
+ * SrvLookup} and {@code MemberLookup}. See {@code docs/decisions/connections.md} for the design.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.discovery;

@@ -37,13 +37,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries DNS servers. Each query blocks until there is a response, for at most {@link
- * #MAX_DURATION}. Every server is tried twice, with a timeout of two seconds. Safe for use by many
- * threads.
+ * Queries DNS servers for host addresses and SRV records. Each lookup blocks for at most {@link
+ * #MAX_DURATION}. Within that time, each server is tried up to twice, with a timeout of two seconds
+ * for each query. Thread-safe.
  *
- * <p>The JDK's own lookup caches addresses for 30 seconds, which is too long if a host has moved,
- * and does not return the time to live. The client creates no thread and no socket before the first
- * query. From then on it keeps one UDP socket until it is closed.
+ * <p>The JDK's resolver is not suitable: it caches addresses for 30 seconds, which is too long if a
+ * host has moved, and it does not return the time to live (TTL) of a record.
+ *
+ * <p>This class creates no thread and no socket before its first query. From then on, it keeps one
+ * UDP socket open until it is closed.
  */
 public final class DnsClient implements AutoCloseable {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
@@ -52,7 +54,10 @@ public final class DnsClient implements AutoCloseable {
   private static final Duration MAX_DURATION = QUERY_TIMEOUT.multipliedBy(2);
   private static final Duration RESOLVER_LIFE = Duration.ofSeconds(10);
 
-  /** Protects the DNS servers: a disconnected endpoint looks up its host several times a second. */
+  /**
+   * The longest time for which a resolved address is cached. This short cache protects the DNS
+   * servers, because a disconnected endpoint looks up its host several times a second.
+   */
   private static final int MAX_TTL_SECONDS = 1;
 
   private final DnsServers servers;
@@ -69,8 +74,8 @@ public final class DnsClient implements AutoCloseable {
   /**
    * Creates a client.
    *
-   * @param servers the DNS servers, which get names without a search list; empty for the servers
-   *     and the search list of the operating system
+   * @param servers the DNS servers to query, without any search domains; empty to use the operating
+   *     system's servers and search domains
    * @param nanoTime a monotonic clock
    */
   public DnsClient(List<InetSocketAddress> servers, LongSupplier nanoTime) {
@@ -79,10 +84,11 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Returns the addresses of a host, at least one.
+   * Returns the addresses of a host. The list is never empty.
    *
-   * @throws UnknownHostException if there are none, or if no server responds; without a query if
-   *     that was so {@linkplain FailedLookups a moment ago}
+   * @throws UnknownHostException if the host has no address, or if no server responds. If a lookup
+   *     of this host has {@linkplain FailedLookups failed recently}, that failure is thrown again
+   *     without a new query.
    */
   List<InetAddress> addresses(String host) throws UnknownHostException {
     long start = nanoTime.getAsLong();
@@ -108,8 +114,8 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Returns the SRV records of a service. The list is empty if the name does not exist, has no such
-   * records, or if the records say that the service is not offered.
+   * Returns the SRV records of a service. The list is empty if the name does not exist or has no
+   * SRV records, or if the records say that the service is not offered.
    *
    * @param name the full name, such as {@code _etcd-client._tcp.example.com}
    * @throws DnsException if no server returns a result
@@ -191,7 +197,10 @@ public final class DnsClient implements AutoCloseable {
         Duration.ofSeconds(record.timeToLive()));
   }
 
-  /** Waits on the calling thread, which is never an I/O thread. */
+  /**
+   * Starts a query and waits for its result. Blocks the calling thread, which is never an I/O
+   * thread.
+   */
   private <T> T await(Function<DnsNameResolver, Future<T>> question, long nanos)
       throws UnknownHostException, DnsException {
     Future<T> answer = startQuery(question);
@@ -240,9 +249,10 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Returns a resolver that is not too old. Each one sends from another random port, which makes
-   * forged responses harder. But Netty draws 16,384 secure random numbers for it, which is too much
-   * for each query.
+   * Returns the current resolver, after replacing it if it is older than {@link #RESOLVER_LIFE}.
+   * Each new resolver sends from a new random port, which makes responses harder to forge. A new
+   * resolver for every query would be too expensive, because Netty draws 16,384 secure random
+   * numbers for each resolver.
    */
   private DnsNameResolver recentResolver(EventLoopGroup loops) {
     long now = nanoTime.getAsLong();
@@ -253,13 +263,13 @@ public final class DnsClient implements AutoCloseable {
     DnsNameResolver made = newResolver(loops);
     resolver = made;
     resolverMadeAt = now;
-    if (old != null) { // its queries may go on
+    if (old != null) { // close it later, so that its running queries can finish
       var unused = loops.schedule(old::close, MAX_DURATION.toNanos(), TimeUnit.NANOSECONDS);
     }
     return made;
   }
 
-  @SuppressWarnings("deprecation") // the replacement of channelType is missing in Netty 4.1.110
+  @SuppressWarnings("deprecation") // Netty 4.1.110 lacks the replacement for channelType
   private DnsNameResolver newResolver(EventLoopGroup loops) {
     if (cache == null) {
       cache = new SharedCache();
@@ -270,7 +280,7 @@ public final class DnsClient implements AutoCloseable {
             .socketChannelType(NioSocketChannel.class) // for responses that are too large for UDP
             .nameServerProvider(servers)
             .queryTimeoutMillis(QUERY_TIMEOUT.toMillis())
-            .hostsFileEntriesResolver((name, types) -> null) // HostLookup reads that file itself
+            .hostsFileEntriesResolver((name, types) -> null) // HostLookup reads the hosts file
             .resolveCache(cache)
             .cnameCache(NoopDnsCnameCache.INSTANCE)
             .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)
@@ -281,12 +291,12 @@ public final class DnsClient implements AutoCloseable {
     return builder.build();
   }
 
-  /** Cancels all queries, and waits for the end of the thread. Closing twice has no effect. */
+  /** Cancels all queries, and waits for the DNS thread to stop. Closing twice has no effect. */
   @Override
   public synchronized void close() {
     isClosed = true;
     awaitSockets();
-    pendingQueries.forEach(answer -> answer.cancel(false)); // before the threads end
+    pendingQueries.forEach(answer -> answer.cancel(false)); // before the event loop stops
     if (resolver != null) {
       resolver.close();
       resolver = null;
@@ -297,9 +307,9 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Waits until the socket of a new resolver is open, because Netty logs a failure with a stack
-   * trace if its query is cancelled before. That takes the event loop two tasks, one after the
-   * other.
+   * Waits until a newly created resolver has opened its socket, because Netty logs a failure with a
+   * stack trace if a query is cancelled before then. Opening the socket takes two consecutive tasks
+   * on the event loop, so this method waits for two empty tasks.
    */
   private void awaitSockets() {
     for (int task = 0; task < 2 && loops != null; task++) {
@@ -308,12 +318,12 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * A cache that all resolvers share. It ignores {@link #clear}, because each resolver clears its
-   * cache when it is closed.
+   * The address cache that successive resolvers share. It ignores {@link #clear}, because a
+   * resolver clears its cache when it is closed, and the next resolver still needs the entries.
    */
   private static final class SharedCache extends DefaultDnsCache {
     SharedCache() {
-      super(0, MAX_TTL_SECONDS, 0); // FailedLookups has the failures
+      super(0, MAX_TTL_SECONDS, 0); // failures are cached by FailedLookups instead
     }
 
     @Override

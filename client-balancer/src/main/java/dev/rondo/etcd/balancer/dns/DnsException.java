@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.dns;
 
-/** A DNS query failed. */
+/** Thrown if a DNS query has failed. */
 public final class DnsException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The DNS servers in the order in which they are queried. Each one appears twice, because a
- * datagram may be lost.
+ * Lists the DNS servers in the order in which they are queried. Each server appears twice, because
+ * a UDP datagram may be lost.
  *
- * @param configured empty for those of the operating system, which are read again for each query
+ * @param configured the servers that the application has set; empty to use the operating system's
+ *     servers, which are looked up again for each query
  */
 record DnsServers(List<InetSocketAddress> configured) implements DnsServerAddressStreamProvider {
 
-  /** Whether the servers of the operating system are used. */
+  /** Returns whether the operating system's DNS servers are used. */
   boolean areSystemServers() {
     return configured.isEmpty();
   }

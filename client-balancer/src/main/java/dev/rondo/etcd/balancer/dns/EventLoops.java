@@ -10,21 +10,24 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Creates event loops for a single purpose, and ends event loops. */
+/** Helper methods that create Netty event loops and their threads, and shut them down. */
 public final class EventLoops {
   private EventLoops() {}
 
   /** Returns an event loop with one daemon thread, which is started when it is needed. */
-  @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
+  @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement that 4.2 has
   public static EventLoopGroup one(String name, @Nullable ClassLoader loader) {
     return new NioEventLoopGroup(1, threads(name, loader));
   }
 
   /**
-   * Returns what starts the threads of event loops, with this context class loader.
+   * Returns an executor that starts the threads for event loops, with the given context class
+   * loader.
    *
-   * <p>Netty is faster on its own class of threads, which always inherits from its creator. So a
-   * thread that has nothing to pass on creates each of them.
+   * <p>Netty is faster on its own {@code Thread} subclass, but a thread of that class always
+   * inherits state, such as inheritable thread-locals, from the thread that creates it. To keep the
+   * caller's state out of the event loops, each Netty thread is created by a short-lived helper
+   * thread that has no such state.
    */
   public static Executor threads(String name, @Nullable ClassLoader loader) {
     ThreadFactory creators = new DaemonThreads(name, loader);
@@ -35,12 +38,15 @@ public final class EventLoops {
   private static void start(ThreadFactory threads, Runnable loop) {
     try {
       threads.newThread(loop).start();
-    } catch (OutOfMemoryError e) { // no thread can be made, and Netty counts the loop as started
+    } catch (OutOfMemoryError e) { // no new thread is possible, but Netty expects the loop to run
       loop.run();
     }
   }
 
-  /** Ends the event loops. Close their channels first: a loop that is busy leaves them open. */
+  /**
+   * Starts to shut down the event loops. Close their channels first, because a busy loop would
+   * leave them open.
+   */
   public static void close(@Nullable EventLoopGroup loops) {
     if (loops != null) {
       var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -48,8 +54,8 @@ public final class EventLoops {
   }
 
   /**
-   * Waits until the event loops have ended, for at most a second: code of the application may block
-   * them. Returns immediately if the caller is one of them.
+   * Waits until the event loops have terminated. Waits for at most a second, because application
+   * code may be blocking a loop. Returns immediately if it is called on one of these loops.
    */
   public static void awaitEnd(@Nullable EventLoopGroup loops) {
     if (loops == null) {

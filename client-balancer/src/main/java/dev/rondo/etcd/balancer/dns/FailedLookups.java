@@ -6,24 +6,32 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the hosts that DNS did not resolve, so that not every attempt to connect sends queries.
+ * Remembers the hosts that DNS has failed to resolve, so that the client does not send new queries
+ * for every connection attempt. Thread-safe.
  *
- * <p>The pause between lookups is a twentieth of the time for which they have failed, from one to
- * ten seconds: a host that restarts is found soon, and one that is gone costs little. Safe for use
- * by many threads.
+ * <p>The backoff between two lookups of a host is a twentieth of the time for which its lookups
+ * have been failing, but at least one second and at most ten. This way, the client soon finds a
+ * host that has restarted, and sends few queries for a host that is gone permanently.
  */
 final class FailedLookups {
   private static final long MIN_PAUSE = Duration.ofSeconds(1).toNanos();
   private static final long MAX_PAUSE = Duration.ofSeconds(10).toNanos();
   private static final int PAUSE_DIVISOR = 20;
 
-  /** After this time without a lookup, a host is no longer among the disconnected endpoints. */
+  /**
+   * How long a failure is remembered after the host's last lookup. A disconnected endpoint looks up
+   * its host more often than this, so an older entry is no longer needed.
+   */
   private static final long RETENTION = Duration.ofMinutes(1).toNanos();
 
   private final Map<String, FailureSeries> byHost = new ConcurrentHashMap<>();
 
   /**
-   * When the first and the last of consecutive failed lookups began, and why the last one failed.
+   * A series of consecutive failed lookups of one host.
+   *
+   * @param first when the first failed lookup started
+   * @param last when the latest failed lookup started
+   * @param reason why the latest lookup failed
    */
   private record FailureSeries(long first, long last, UnknownHostException reason) {
     long pause() {

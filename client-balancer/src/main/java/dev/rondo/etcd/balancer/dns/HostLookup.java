@@ -18,11 +18,12 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Resolves the host of an endpoint: with the hosts file, then with DNS, and finally with the JDK,
- * which also uses other name services of the operating system.
+ * Resolves the host of an endpoint. Tries the hosts file first, then DNS, and finally the JDK's
+ * resolver, which also uses the operating system's other name services.
  *
- * <p>The first two are read each time, because the JDK caches addresses for 30 seconds, and a host
- * may have moved.
+ * <p>The JDK's resolver comes last because it caches addresses for 30 seconds, and a host may have
+ * moved in that time. This class reads the hosts file again for each lookup, and {@link DnsClient}
+ * caches addresses for only a second.
  */
 public final class HostLookup {
   private final DnsClient dns;
@@ -31,7 +32,10 @@ public final class HostLookup {
     this.dns = dns;
   }
 
-  /** Whether the lookup may block, because the host is a name. */
+  /**
+   * Returns whether resolving this endpoint may block, which is the case if it has a host name
+   * rather than an IP address or a socket file.
+   */
   public static boolean mayBlock(Endpoint endpoint) {
     return !endpoint.scheme().isSocketFile()
         && !NetUtil.isValidIpV4Address(endpoint.host())
@@ -60,8 +64,9 @@ public final class HostLookup {
   }
 
   /**
-   * Parses an IP address. A zone follows "%25", as URLs write it, or a plain "%". So "%251" has two
-   * meanings: interface 251 if there is one, and otherwise interface 1.
+   * Parses an IP address. An IPv6 zone may follow either "%25", which is how URLs escape the
+   * percent sign, or a plain "%". This makes "%251" ambiguous: it is read as interface 251 if that
+   * interface exists, and as interface 1 otherwise.
    */
   private static InetAddress literal(String host) throws UnknownHostException {
     String zone = host.substring(host.indexOf('%') + 1);

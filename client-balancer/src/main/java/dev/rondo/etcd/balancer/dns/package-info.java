@@ -1,4 +1,10 @@
-/** Resolves host names and SRV records without blocking gRPC's threads. Not for users. */
+/**
+ * Resolves host names and DNS SRV records. The lookups block, so callers run them outside gRPC's
+ * threads. This package is internal.
+ *
+ * <p>Start with {@code HostLookup}, which resolves the host of an endpoint. {@code DnsClient} sends
+ * the queries.
+ */
 @NullMarked
 package dev.rondo.etcd.balancer.dns;
 
