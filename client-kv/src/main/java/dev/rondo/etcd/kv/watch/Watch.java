@@ -9,12 +9,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A watch on a range of keys. It runs until it is closed. Safe for use by multiple threads.
+ * A running watch, which notifies the application of every change to a key or a range of keys. It
+ * runs until you close it. Thread-safe.
  *
- * <p>A watch survives the loss of its endpoint, and leaves a member that falls behind: it moves to
- * another one, resumes at the next revision, and delivers each change exactly once. A disconnected
- * watch has not failed; see {@link #state} and {@link #disconnectedFor}. The watch ends by itself
- * only for one of the reasons in {@link WatchEnd}.
+ * <p>A watch delivers each change exactly once and in order. If the etcd member that serves the
+ * watch fails or lags behind, the client resumes the watch on another member, at the next revision
+ * that the watch needs. A disconnect is therefore not an error; {@link #state} and {@link
+ * #disconnectedFor} report it. A watch ends by itself only for one of the reasons in {@link
+ * WatchEnd}, for example because etcd has compacted the revisions that it needs. To continue after
+ * a compaction, set {@link WatchOptions#resyncWhenCompacted()}.
+ *
+ * <p>In this example, {@code revision} is the last revision that the application has processed:
  *
  * <pre>{@code
  * Watch watch =
@@ -29,10 +34,12 @@ public interface Watch extends AutoCloseable {
   KeyRange range();
 
   /**
-   * Returns the header of the response with which a server first created this watch. It stays the
-   * same when the watch resumes. A watch that begins by reading its range, such as an iterator with
-   * {@link WatchOptions#currentFirst()}, has {@link ResponseHeader#NONE} until it was created after
-   * the last page.
+   * Returns the header of the response with which etcd first created this watch. The header does
+   * not change when the watch resumes after a disconnect.
+   *
+   * <p>A watch with {@link WatchOptions#currentFirst()} reads its range first, and is created on
+   * the server only after the last page has been consumed. Until then, this method returns {@link
+   * ResponseHeader#NONE}. You can see that value with an iterator, for example.
    */
   default ResponseHeader header() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement header");
@@ -42,18 +49,26 @@ public interface Watch extends AutoCloseable {
   WatchState state();
 
   /**
-   * Returns how long ago the watch was last known to be current: it has delivered all changes that
-   * were made before then. That is normally up to about one heartbeat, by default a second. It
-   * grows while no member confirms that it is current, while the watch catches up, and while
-   * changes wait for the network or the application.
+   * Returns how far out of date the watch may be. For example, a staleness of 3 s means that the
+   * watch has delivered every change that is more than 3 s old, and may not have delivered newer
+   * ones.
+   *
+   * <p>The value is an estimate that is based on the watch heartbeat, a small read with which the
+   * client checks that the watch's member is up to date. The staleness normally stays below about
+   * one heartbeat interval, which is 1 s by default. It grows while no member confirms that it is
+   * up to date, while the watch is catching up on past revisions, and while changes are queued in
+   * the network or waiting for the application.
    */
   default Duration staleness() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");
   }
 
   /**
-   * Calls {@code listener} after each change of state from now on, on the connection's executor. To
-   * miss none, register first and read {@link #state} afterwards.
+   * Registers a listener that is called after each later change of the watch's state, on the
+   * connection's executor. To be sure that you miss no state, register the listener first and then
+   * read {@link #state}.
+   *
+   * @return a subscription; close it to remove the listener
    */
   default Subscription onStateChange(Consumer<WatchState> listener) {
     throw new UnsupportedOperationException(
@@ -61,36 +76,52 @@ public interface Watch extends AutoCloseable {
   }
 
   /**
-   * Returns the revision up to which all changes were consumed, which means that the listener has
-   * returned. A watch that starts at the next revision receives all later changes. {@link
-   * Revision#NONE} until a revision is known.
+   * Returns the revision up to which the application has consumed all changes, or {@link
+   * Revision#NONE} if no revision is known yet. A batch counts as consumed when the listener has
+   * returned or, with an iterator, when you ask for the next batch.
+   *
+   * <p>To continue in a new watch without missing a change, start the new watch at {@code
+   * revision().next()}.
    */
   Revision revision();
 
   /**
-   * Requests a progress notification from the server. When the server confirms that it has sent all
-   * changes up to some revision, {@link #revision} advances to it. The watch also delivers a {@link
-   * WatchEvent.Progress} if {@link WatchOptions#progressNotify()} was set.
+   * Asks etcd for a progress notification, without waiting for it. When etcd confirms that it has
+   * sent all changes up to some revision, {@link #revision} advances to that revision. If {@link
+   * WatchOptions#progressNotify()} is set, the watch also delivers a {@link WatchEvent.Progress}
+   * event.
    *
-   * <p>Does nothing unless the watch is {@link WatchState#ACTIVE} or {@link WatchState#STALE}. Also
-   * does nothing with etcd before 3.4.25 and 3.5.8, where the response could overtake changes, and
-   * with etcd's gRPC proxy, which does not respond. If the watch started at a past revision, the
-   * server may not respond until the store has a newer revision than when the watch was created.
+   * <p>This method has no effect in these cases:
+   *
+   * <ul>
+   *   <li>The state of the watch is neither {@link WatchState#ACTIVE} nor {@link WatchState#STALE}.
+   *   <li>The server is older than etcd 3.4.25 or 3.5.8. The notification could overtake changes in
+   *       those versions, so the client does not ask for it.
+   *   <li>The server is etcd's gRPC proxy, which does not answer progress requests.
+   * </ul>
+   *
+   * <p>If the watch started at a past revision, etcd may ignore the request until some key has been
+   * changed since the watch was created.
    */
   void requestProgress();
 
   /**
-   * Returns how long the watch has been disconnected or reading the range again; otherwise empty.
+   * Returns how long the watch has been in its current state if that state is {@link
+   * WatchState#DISCONNECTED} or {@link WatchState#RESYNCING}. Returns an empty result in all other
+   * states.
    */
   Optional<Duration> disconnectedFor();
 
-  /** Returns why the watch ended by itself; empty if it did not. */
+  /**
+   * Returns the reason why the watch has ended by itself. The result is empty if the watch is still
+   * running, or if the application closed it first.
+   */
   Optional<WatchEnd> end();
 
   /**
-   * Ends the watch, also on the server. Never blocks, and may be called from the listener. The
-   * listener is not called again, but a call that is already running on another thread may
-   * continue. Closing a watch twice has no effect.
+   * Stops the watch, and cancels it on the server. This method never blocks, and you may call it
+   * from the listener. The listener is not called again, but a listener call that is already
+   * running on another thread may still continue. Closing a watch again has no effect.
    */
   @Override
   void close();

@@ -9,18 +9,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of events that a watch delivers together: either changes or a single notification.
- * Changes are in the order in which they were made. All changes of one revision, that is of one
- * transaction, are in the same batch.
+ * A batch of events that a watch delivers together. It contains either one or more changes, or a
+ * single notification such as {@link WatchEvent.Progress}. Immutable.
  *
- * <p>Batches with the same events are equal, whichever member sent them.
+ * <p>The changes are in the order in which they were made. All changes of one revision (that is, of
+ * one write or transaction) are in the same batch.
  *
- * @param events at least one
- * @param header the header of the response that brought the last event. Its revision is that of the
- *     store, which may be later than the batch's {@link #revision}
+ * <p>{@code equals} compares only the events and ignores the header, so it does not matter which
+ * member sent a batch.
+ *
+ * @param events the events; never empty
+ * @param header the header of the response that contained the last event. The header's revision is
+ *     the revision of the whole store, which may be later than the batch's {@link #revision}
  */
 public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
-  /** Copies the events. */
+  /**
+   * Creates a batch with a copy of the list of events.
+   *
+   * @throws IllegalArgumentException if {@code events} is empty
+   */
   public WatchBatch {
     events = List.copyOf(events);
     if (events.isEmpty()) {
@@ -28,7 +35,10 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
     }
   }
 
-  /** Creates a batch that no server has sent, with {@link ResponseHeader#NONE}. */
+  /**
+   * Creates a batch whose header is {@link ResponseHeader#NONE}, for events that did not come from
+   * a server, for example in a test.
+   */
   public WatchBatch(List<WatchEvent> events) {
     this(events, ResponseHeader.NONE);
   }
@@ -39,9 +49,9 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
   }
 
   /**
-   * Calls {@code action} with each event, in order. If it throws an exception, this logs a warning
-   * with the revision, and goes on with the next event. A loop over {@link #events} would skip the
-   * rest of the batch.
+   * Calls {@code action} for each event, in order. If the action throws an exception, this method
+   * logs a warning with the event's revision and continues with the next event. In contrast, an
+   * exception in your own loop over {@link #events} skips the rest of the batch.
    */
   public void forEachEvent(Consumer<? super WatchEvent> action) {
     Objects.requireNonNull(action, "action");

@@ -7,9 +7,17 @@ import dev.rondo.etcd.api.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a {@link WatchIterator}, or given to a subscriber, when its watch ended without being
- * closed by the application; {@link #end} has the reason. The code is {@code COMPACTED}, {@code
- * RESPONSE_TOO_LARGE}, {@code CLOSED} if the connection was closed, or the code of the refusal.
+ * Signals that a watch has ended although the application did not close it. A {@link WatchIterator}
+ * throws this exception, and a reactive subscriber receives it in {@code onError}.
+ *
+ * <p>{@link #end} returns the reason, which also determines the error code:
+ *
+ * <ul>
+ *   <li>{@code COMPACTED} for {@link WatchEnd.Compacted} and {@link WatchEnd.StoreReplaced}
+ *   <li>{@code RESPONSE_TOO_LARGE} for {@link WatchEnd.TooLarge}
+ *   <li>{@code CLOSED} for {@link WatchEnd.ConnectionClosed}
+ *   <li>the code of the underlying failure for {@link WatchEnd.Refused}
+ * </ul>
  */
 public final class WatchEndedException extends EtcdException {
   private static final long serialVersionUID = 1L;
@@ -30,7 +38,7 @@ public final class WatchEndedException extends EtcdException {
   }
 
   /**
-   * Returns the exception for a watch that ended for this reason.
+   * Creates the exception for a watch that has ended for the given reason.
    *
    * @hidden
    */

@@ -9,25 +9,53 @@ import dev.rondo.etcd.api.internal.KeyText;
 import java.util.List;
 import java.util.Optional;
 
-/** An event of a watch: a change of a key, or a notification about the watch itself. */
+/**
+ * An event that a watch delivers: either a {@link Change} to a key ({@link Put} or {@link Delete}),
+ * or a notification about the watch itself ({@link Progress}, {@link Reconnected} or {@link
+ * Resynced}). Events are immutable.
+ *
+ * <pre>{@code
+ * WatchListener listener = batch -> batch.forEachEvent(event -> {
+ *   if (event instanceof WatchEvent.Put put) {
+ *     System.out.println(put.key().utf8() + " is now " + put.value().utf8());
+ *   } else if (event instanceof WatchEvent.Delete delete) {
+ *     System.out.println(delete.key().utf8() + " was deleted");
+ *   }
+ * });
+ * try (Watch watch = kv.watch(KeyRange.prefix("orders/"), listener)) {
+ *   serve();
+ * }
+ * }</pre>
+ *
+ * <p>Later versions may add more kinds of notifications, so ignore events that you do not know. A
+ * {@code Change} will always be a {@code Put} or a {@code Delete}.
+ */
 public interface WatchEvent {
-  /** Returns the revision of a change, or the revision up to which a notification applies. */
+  /**
+   * Returns the revision at which a change was made or, for a notification, the revision up to
+   * which the notification applies.
+   */
   Revision revision();
 
-  /** A key was written or deleted. */
+  /** A change to one key: a {@link Put} or a {@link Delete}. */
   sealed interface Change extends WatchEvent {
-    /** Returns the key. */
+    /** Returns the key that was written or deleted. */
     Bytes key();
 
-    /** Returns the previous key-value pair, if it was requested, existed and is not compacted. */
+    /**
+     * Returns the key-value pair as it was before this change. The result is empty if {@link
+     * WatchOptions#prevKv()} is not set, if the key did not exist, or if etcd has compacted the
+     * previous revision.
+     */
     Optional<KeyValue> prevKv();
   }
 
   /**
-   * A key was written.
+   * A key was created or updated.
    *
    * @param kv the key-value pair after the write
-   * @param prevKv the previous key-value pair, if it was requested, existed and is not compacted
+   * @param prevKv the key-value pair before the write; empty if {@link WatchOptions#prevKv()} is
+   *     not set, if the key did not exist, or if etcd has compacted the previous revision
    */
   record Put(KeyValue kv, Optional<KeyValue> prevKv) implements Change {
     @Override
@@ -46,29 +74,31 @@ public interface WatchEvent {
     }
 
     /**
-     * Decodes the value that was written.
+     * Returns the value that was written, decoded with {@code codec}.
      *
-     * @throws DecodingException if {@code codec} fails; the exception has the key and its revision
+     * @throws DecodingException if {@code codec} fails; the exception includes the key and its
+     *     revision
      */
     public <T> T value(Codec<T> codec) {
       return kv.value(codec);
     }
 
-    /** Returns whether the write created the key. */
+    /** Returns true if this write created the key, and false if it updated an existing key. */
     public boolean isCreation() {
       return kv.version() == 1;
     }
   }
 
   /**
-   * A key was deleted, or its lease expired.
+   * A key was deleted, either explicitly or because its lease expired or was revoked.
    *
-   * @param key the key
+   * @param key the deleted key
    * @param revision the revision of the deletion
-   * @param prevKv the previous key-value pair, if it was requested and is not compacted
+   * @param prevKv the key-value pair before the deletion; empty if {@link WatchOptions#prevKv()} is
+   *     not set, or if etcd has compacted the previous revision
    */
   record Delete(Bytes key, Revision revision, Optional<KeyValue> prevKv) implements Change {
-    /** Returns all components, with the key as text. */
+    /** Returns a description of this event, in which the key is shown as text. */
     @Override
     public String toString() {
       return "Delete[key=%s, revision=%s, prevKv=%s]".formatted(KeyText.of(key), revision, prevKv);
@@ -76,38 +106,46 @@ public interface WatchEvent {
   }
 
   /**
-   * All changes up to a revision were delivered; see {@link WatchOptions#progressNotify()}.
+   * A notification that the watch has delivered all changes up to a revision. A watch delivers this
+   * event only if {@link WatchOptions#progressNotify()} is set.
    *
-   * @param revision the revision
+   * @param revision the revision up to which all changes have been delivered
    */
   record Progress(Revision revision) implements WatchEvent {}
 
   /**
-   * The watch was disconnected and has resumed. No changes were missed.
+   * A notification that the watch was disconnected and has resumed. No changes are lost: changes
+   * that were made during the disconnect follow this event.
    *
-   * @param revision all changes up to this revision were delivered before this event
+   * @param revision the revision up to which all changes were delivered before this event
    */
   record Reconnected(Revision revision) implements WatchEvent {}
 
   /**
-   * A page of the current contents of the range, delivered at the beginning of a watch or in place
-   * of changes that it missed; see {@link WatchOptions#currentFirst()} and {@link
-   * WatchOptions#resyncWhenCompacted()}. The pages follow each other in key order, and keys that
-   * are in none of them do not exist. Later changes follow the last page. If the revision is
-   * compacted before the last page was read, the resync starts over with a first page at a later
-   * revision.
+   * One page of the current contents of the watched range. A watch with {@link
+   * WatchOptions#currentFirst()} begins with these pages. A watch with that option or with {@link
+   * WatchOptions#resyncWhenCompacted()} also delivers them in place of changes that it has missed,
+   * for example because of a compaction.
    *
-   * @param revision the revision of all pages
+   * <p>The pages arrive in key order, and later changes follow the last page. A key that is on none
+   * of the pages does not exist at {@code revision}. So if you keep a copy of the range, clear the
+   * copy when {@code isFirst} is true, and then add the keys of each page.
+   *
+   * <p>If etcd compacts {@code revision} before the last page has been read, the watch starts over
+   * with a new first page at a later revision.
+   *
+   * @param revision the revision at which the range was read, which is the same for all pages
    * @param kvs the key-value pairs of this page; may be empty
    * @param isFirst whether this is the first page
-   * @param remaining the number of keys in the pages that follow
-   * @param isRestored whether the store was replaced, for example by a restore from a backup, so
-   *     that the revision may be lower than before
+   * @param remaining the number of keys in the pages that follow; 0 on the last page
+   * @param isRestored whether the range is being read because etcd's data was replaced, for example
+   *     by a restore from a backup. If so, {@code revision} may be lower than the revisions of
+   *     earlier events
    */
   record Resynced(
       Revision revision, List<KeyValue> kvs, boolean isFirst, long remaining, boolean isRestored)
       implements WatchEvent {
-    /** Copies the key-value pairs. */
+    /** Creates a page with a copy of the list of key-value pairs. */
     public Resynced {
       kvs = List.copyOf(kvs);
     }

@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Iterates over the batches of a watch and blocks until the next one arrives. Suited to virtual
- * threads. Only one thread at a time may iterate, but any thread may close the iterator.
+ * A blocking iterator over the event batches of a watch. It is well suited to virtual threads. Only
+ * one thread at a time may iterate, but any thread may close the iterator.
  *
  * <pre>{@code
  * try (WatchIterator changes = kv.watchIterator(KeyRange.prefix("orders/"))) {
@@ -19,23 +19,26 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>{@link #hasNext} and {@link #next()} wait until there is a batch. After {@link #close} there
- * are no more batches. If the watch ends by itself, the iterator throws a {@link
- * WatchEndedException} after the last batch. If the thread is interrupted, it throws an {@link
- * EtcdException} with code {@code CANCELLED}, and the watch continues.
+ * <p>{@link #hasNext} and {@link #next()} block until a batch arrives. After {@link #close}, {@code
+ * hasNext} returns false. If the watch ends by itself, the iterator first returns the remaining
+ * batches, and then throws a {@link WatchEndedException}. If the waiting thread is interrupted, the
+ * iterator throws an {@link EtcdException} with the code {@code CANCELLED}, and the watch keeps
+ * running.
  */
 public interface WatchIterator extends Iterator<WatchBatch>, AutoCloseable {
-  /** Returns the watch, for its state and revision. */
+  /** Returns the underlying watch, for example to read its state or its revision. */
   Watch watch();
 
   /**
-   * Returns the next batch; empty if none arrived within the timeout, or if the watch was closed.
+   * Waits for the next batch and returns it. The result is empty if no batch arrives within the
+   * timeout, or if the watch has been closed.
    *
    * @param timeout the maximum time to wait; zero to return immediately
+   * @throws WatchEndedException if the watch has ended by itself and no batches remain
    */
   Optional<WatchBatch> next(Duration timeout);
 
-  /** Ends the watch; see {@link Watch#close}. */
+  /** Closes the watch; see {@link Watch#close}. */
   @Override
   void close();
 }

@@ -5,7 +5,23 @@ import dev.rondo.etcd.api.internal.Internal;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Options of a watch. By default, it delivers all changes from now on. */
+/**
+ * The options of a watch. By default, a watch delivers all changes that are made after it was
+ * created. You set the options in a lambda:
+ *
+ * <pre>{@code
+ * try (Watch watch =
+ *     kv.watch(
+ *         KeyRange.prefix("orders/"),
+ *         options -> options.prevKv().resyncWhenCompacted(),
+ *         batch -> batch.forEachEvent(event -> System.out.println(event.revision())))) {
+ *   serve();
+ * }
+ * }</pre>
+ *
+ * <p>The options object is mutable and not thread-safe. Do not use it after the lambda has
+ * returned.
+ */
 public final class WatchOptions {
   private Revision startRevision = Revision.NONE;
   private boolean isCurrentFirst;
@@ -20,9 +36,9 @@ public final class WatchOptions {
   private WatchOptions() {}
 
   /**
-   * Returns the options that {@code options} sets.
+   * Creates the default options, and applies the given lambda to them.
    *
-   * @throws IllegalArgumentException if writes and deletions are both filtered out
+   * @throws IllegalArgumentException if both {@code noPuts} and {@code noDeletes} are set
    * @hidden
    */
   @Internal
@@ -38,9 +54,11 @@ public final class WatchOptions {
   }
 
   /**
-   * Delivers the changes from this revision on, including past ones.
+   * Starts the watch at the given revision, which may be in the past. The changes of that revision
+   * itself are included.
    *
-   * @param revision {@link Revision#NONE}, the default, for all changes after the watch was created
+   * @param revision the first revision to deliver, or {@link Revision#NONE} (the default) for all
+   *     changes that are made after the watch was created
    */
   public WatchOptions startRevision(Revision revision) {
     this.startRevision = Objects.requireNonNull(revision, "revision");
@@ -48,74 +66,81 @@ public final class WatchOptions {
   }
 
   /**
-   * Delivers the current contents of the range first, as {@link WatchEvent.Resynced}, and then all
-   * later changes. Includes {@link #resyncWhenCompacted()}. With a listener, the watch is created
-   * when the listener has received the contents, which counts towards the timeout of the call.
+   * Delivers the current contents of the range first, as {@link WatchEvent.Resynced} pages, and
+   * then all later changes. This option implies {@link #resyncWhenCompacted()}.
+   *
+   * <p>If the watch has a listener, the call that starts the watch completes only after the
+   * listener has processed all pages. The time that this takes counts towards the timeout of that
+   * call.
    */
   public WatchOptions currentFirst() {
     return currentFirst(true);
   }
 
-  /** Sets or unsets {@link #currentFirst()}. */
+  /** Turns {@link #currentFirst()} on or off. */
   public WatchOptions currentFirst(boolean isSet) {
     this.isCurrentFirst = isSet;
     return this;
   }
 
-  /** Adds the previous key-value pair to each change. */
+  /** Includes the previous key-value pair in each change; see {@link WatchEvent.Change#prevKv}. */
   public WatchOptions prevKv() {
     return prevKv(true);
   }
 
-  /** Sets or unsets {@link #prevKv()}. */
+  /** Turns {@link #prevKv()} on or off. */
   public WatchOptions prevKv(boolean isSet) {
     this.isPrevKv = isSet;
     return this;
   }
 
-  /** Filters out writes. */
+  /** Leaves out {@link WatchEvent.Put} events. Cannot be combined with {@link #noDeletes()}. */
   public WatchOptions noPuts() {
     return noPuts(true);
   }
 
-  /** Sets or unsets {@link #noPuts()}. */
+  /** Turns {@link #noPuts()} on or off. */
   public WatchOptions noPuts(boolean isSet) {
     this.hasPuts = !isSet;
     return this;
   }
 
-  /** Filters out deletions. */
+  /** Leaves out {@link WatchEvent.Delete} events. Cannot be combined with {@link #noPuts()}. */
   public WatchOptions noDeletes() {
     return noDeletes(true);
   }
 
-  /** Sets or unsets {@link #noDeletes()}. */
+  /** Turns {@link #noDeletes()} on or off. */
   public WatchOptions noDeletes(boolean isSet) {
     this.hasDeletes = !isSet;
     return this;
   }
 
   /**
-   * Delivers a {@link WatchEvent.Progress} when there were no changes up to some revision. The
-   * client requests progress about once a minute, and by default etcd sends it every ten minutes.
+   * Delivers a {@link WatchEvent.Progress} event whenever etcd confirms that the watch has received
+   * all changes up to some revision. The client asks for this confirmation about once a minute.
+   * etcd also sends it by itself, every ten minutes by default.
    */
   public WatchOptions progressNotify() {
     return progressNotify(true);
   }
 
-  /** Sets or unsets {@link #progressNotify()}. */
+  /** Turns {@link #progressNotify()} on or off. */
   public WatchOptions progressNotify(boolean isSet) {
     this.isProgressNotify = isSet;
     return this;
   }
 
   /**
-   * Sets the maximum number of events that were received but not consumed yet. When the buffer is
-   * full, later changes stay on the server until half of it was consumed. The watch misses changes
-   * only if they are compacted in the meantime. A single revision with more events is buffered as a
-   * whole.
+   * Sets the maximum number of events in the watch's buffer, which holds the events that the client
+   * has received but the application has not consumed yet.
    *
-   * @param events at least 1; 10,000 by default
+   * <p>When the buffer is full, the client stops receiving changes for this watch. It fetches them
+   * from etcd's history once the application has consumed half of the buffer. The watch misses
+   * changes only if etcd compacts them in the meantime. A revision is never split, so a single
+   * revision may exceed this limit.
+   *
+   * @param events the maximum number of events, at least 1; the default is 10,000
    */
   public WatchOptions bufferEvents(int events) {
     if (events < 1) {
@@ -126,11 +151,12 @@ public final class WatchOptions {
   }
 
   /**
-   * Sets the maximum size of the events that were received but not consumed yet: their keys, values
-   * and previous values. A single revision that is larger is buffered as a whole. See {@link
-   * #bufferEvents(int)} for what happens when the buffer is full.
+   * Sets the maximum total size of the events that the client has received but the application has
+   * not consumed yet. The size includes keys, values and previous values. A revision is never
+   * split, so a single revision may exceed this limit. See {@link #bufferEvents(int)} for what
+   * happens when the buffer is full.
    *
-   * @param bytes at least 1; 16 MiB by default
+   * @param bytes the maximum size in bytes, at least 1; the default is 16 MiB
    */
   public WatchOptions bufferBytes(long bytes) {
     if (bytes < 1) {
@@ -141,22 +167,28 @@ public final class WatchOptions {
   }
 
   /**
-   * Continues after the next changes were compacted, or after etcd was restored from a backup: in
-   * place of the missed changes, the watch delivers the current contents of the range as {@link
-   * WatchEvent.Resynced}. Filters do not apply to them. By default the watch ends with {@link
-   * WatchEnd.Compacted} or {@link WatchEnd.StoreReplaced}.
+   * Keeps the watch running if etcd has compacted the revisions that it needs, or has been restored
+   * from a backup. In place of the missed changes, the watch then delivers the current contents of
+   * the range as {@link WatchEvent.Resynced} pages. {@link #noPuts()} and {@link #noDeletes()} do
+   * not apply to these pages.
+   *
+   * <p>Without this option, the watch ends with {@link WatchEnd.Compacted} or {@link
+   * WatchEnd.StoreReplaced}.
    */
   public WatchOptions resyncWhenCompacted() {
     return resyncWhenCompacted(true);
   }
 
-  /** Sets or unsets {@link #resyncWhenCompacted()}. */
+  /** Turns {@link #resyncWhenCompacted()} on or off. */
   public WatchOptions resyncWhenCompacted(boolean isSet) {
     this.resyncsWhenCompacted = isSet;
     return this;
   }
 
-  /** Returns the first revision to deliver; {@link Revision#NONE} for changes from now on. */
+  /**
+   * Returns the first revision to deliver, or {@link Revision#NONE} if the watch starts with the
+   * next change.
+   */
   public Revision startRevision() {
     return startRevision;
   }
@@ -196,7 +228,10 @@ public final class WatchOptions {
     return bufferBytes;
   }
 
-  /** Returns whether the watch reads the range again after changes it missed. */
+  /**
+   * Returns whether the watch reads its range again when it has missed changes. This is true if
+   * {@link #resyncWhenCompacted()} or {@link #currentFirst()} is set.
+   */
   public boolean resyncsWhenCompacted() {
     return resyncsWhenCompacted || isCurrentFirst;
   }

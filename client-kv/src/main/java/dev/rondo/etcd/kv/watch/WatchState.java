@@ -1,23 +1,33 @@
 package dev.rondo.etcd.kv.watch;
 
-/** The state of a watch. */
+/** The state of a watch, as returned by {@link Watch#state}. */
 public enum WatchState {
   /** The server has not created the watch yet. */
   STARTING,
-  /** Changes are delivered as they are made. */
+  /** The watch is connected, and is receiving changes. */
   ACTIVE,
   /**
-   * The watch is at a member that has not confirmed for two seconds that it is current, and there
-   * is no better one. Changes may be late, or not come at all; see {@link Watch#staleness}.
+   * The watch is connected, but its member has not confirmed for 2 s that it is up to date, and
+   * there is no better member to fail over to. Changes may arrive late or not at all; see {@link
+   * Watch#staleness}.
    */
   STALE,
-  /** The watch lost its endpoint, and resumes as soon as it can. */
+  /** The watch has lost its stream to etcd, and the client is trying to resume it. */
   DISCONNECTED,
-  /** The buffer is full. The watch resumes when half of the buffer was consumed. */
+  /**
+   * The watch's buffer is full, because the application consumes events too slowly. The watch
+   * resumes once the application has consumed half of the buffer.
+   */
   BEHIND,
-  /** The watch missed changes, and delivers the current contents of the range. */
+  /**
+   * The watch is reading and delivering the current contents of its range, either because it has
+   * missed changes or because it starts with {@link WatchOptions#currentFirst()}.
+   */
   RESYNCING,
-  /** The watch ended by itself for a {@linkplain WatchEnd reason}. */
+  /**
+   * The watch has ended permanently, although the application did not close it. {@link Watch#end}
+   * returns the reason.
+   */
   ENDED,
   /** The application closed the watch. */
   CLOSED

@@ -7,18 +7,22 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
 
 /**
- * One of the open watches of a connection, at one moment. For a watch that is active and has
- * nothing to deliver, both counts and the {@link #lag} are zero.
+ * A snapshot of the status of one open watch, as listed by {@code KvClient.watches()}. If the watch
+ * is active and has nothing to deliver, {@code bufferedEvents}, {@code bufferedBytes} and {@link
+ * #lag} are zero.
  *
- * @param range the watched keys, with the prefix of the watch's namespace
- * @param state never {@code ENDED} or {@code CLOSED}
- * @param revision see {@link Watch#revision}
- * @param bufferedEvents the changes, or the keys of a resync, that were received but not consumed,
- *     including those that the application is processing
- * @param bufferedBytes the size of their keys and values
- * @param bufferedFor how long ago the oldest batch arrived that is not consumed yet
- * @param inactiveFor how long the watch has not been {@code ACTIVE}, in whichever other states
- * @param staleness see {@link Watch#staleness}
+ * @param range the watched keys, including the prefix of the watch's namespace
+ * @param state the state of the watch, which is never {@code ENDED} or {@code CLOSED}
+ * @param revision the revision up to which all changes have been consumed; see {@link
+ *     Watch#revision}
+ * @param bufferedEvents the number of changes, and of keys in {@link WatchEvent.Resynced} pages,
+ *     that the client has received but the application has not consumed yet. This includes the
+ *     batch that the application is processing
+ * @param bufferedBytes the total size of the keys and values of those events
+ * @param bufferedFor how long ago the oldest unconsumed batch arrived
+ * @param inactiveFor how long the watch has been in states other than {@code ACTIVE} without
+ *     interruption; zero if it is active
+ * @param staleness how far out of date the watch may be; see {@link Watch#staleness}
  */
 public record WatchStatus(
     KeyRange range,
@@ -30,7 +34,7 @@ public record WatchStatus(
     Duration inactiveFor,
     Duration staleness) {
 
-  /** Creates the status of a watch that is as stale as it {@linkplain #lag lags}. */
+  /** Creates a status whose {@code staleness} is equal to its {@link #lag}. */
   public WatchStatus(
       KeyRange range,
       WatchState state,
@@ -51,16 +55,18 @@ public record WatchStatus(
   }
 
   /**
-   * Returns the longer of {@link #bufferedFor} and {@link #inactiveFor}. This is the delay that the
-   * client can see. It does not include the time that a change spends on the server before an
-   * active watch receives it, as when the watch catches up after it has resumed; {@link #staleness}
-   * does.
+   * Returns the longer of {@link #bufferedFor} and {@link #inactiveFor}, which is the delay that
+   * the client can observe directly. It does not include the time that a change spends on the
+   * server before an active watch receives it, for example while the watch is catching up after a
+   * disconnect. {@link #staleness} includes that time.
    */
   public Duration lag() {
     return Durations.max(bufferedFor, inactiveFor);
   }
 
-  /** Returns all components except the range, so that the text can be logged. */
+  /**
+   * Returns a description of this status. It leaves out the key range, so that it is safe to log.
+   */
   @Override
   public String toString() {
     return "WatchStatus[state=%s, revision=%s, bufferedEvents=%s, bufferedBytes=%s, bufferedFor=%s, inactiveFor=%s, staleness=%s]"

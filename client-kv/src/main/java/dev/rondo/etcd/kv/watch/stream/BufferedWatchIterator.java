@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the buffered batches of a watch that has no listener. */
+/**
+ * Implements {@link WatchIterator} by taking batches directly from the {@link WatchBuffer} of a
+ * watch that has no listener.
+ */
 final class BufferedWatchIterator implements WatchIterator {
   private static final Duration FOR_EVER = Duration.ofDays(100_000);
 
@@ -50,8 +53,8 @@ final class BufferedWatchIterator implements WatchIterator {
   }
 
   /**
-   * Waits for a batch, and returns whether there is one. Who asks for another batch has consumed
-   * the one before.
+   * Waits for a batch, and returns whether one is available. Asking for another batch marks the
+   * previous batch as consumed.
    */
   private boolean waitFor(Duration timeout) {
     WatchBuffer buffer = watch.buffer();

@@ -17,22 +17,35 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of a stream that were created at a past revision, or by a member that is behind.
- * Their messages are held back until the {@link RestoreCheck} has no doubt, and the member's
- * version or a {@link HistoryCheck} shows that no changes are missing. One check is for all watches
- * that were created before it began. Accessed only by tasks of the {@link WatchManager}.
+ * Holds back the messages of newly created watches on one stream, until the client is sure that
+ * these watches miss no changes. This applies to watches that start at a past revision, and to
+ * watches whose member may have been restored from a backup.
+ *
+ * <p>The messages are released when two conditions hold. First, the {@link RestoreCheck} has
+ * settled whether the store was restored. Second, either the member's etcd version reports all
+ * compactions reliably, or a {@link HistoryCheck} has shown that etcd still has the changes. One
+ * check covers all watches that were created before the check began.
+ *
+ * <p>Accessed only by tasks of the {@link WatchManager}.
  */
 final class CatchingUp {
   /**
-   * The time from one check to the next, unless a message waits. It is not longer because a
-   * compaction before the check ends a watch. etcd may take as long to send a watch its past.
+   * The minimum interval between two history checks, which is ignored while a message is being held
+   * back. The interval is short because a compaction that happens before the check ends the watch.
+   * etcd itself may take this long to start sending past events to a watch.
    */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** While no more than this is held back, the other watches of the stream do not notice it. */
+  /**
+   * How many bytes can be held back without affecting the other watches on the stream. Each held
+   * message beyond this limit reduces the number of messages that the stream requests from gRPC.
+   */
   private static final int MAX_HELD_BYTES = 1 << 20;
 
-  /** What a small message counts for, so that their number is limited too. */
+  /**
+   * The minimum size that is counted for a held message, so that {@link #MAX_HELD_BYTES} also
+   * limits the number of small messages.
+   */
   private static final int MIN_MESSAGE_BYTES = 1 << 10;
 
   private final WatchManager manager;
@@ -44,8 +57,8 @@ final class CatchingUp {
   private int excessMessages;
   private @Nullable EtcdException heldEnd;
   private boolean isChecking;
-  private @Nullable CompletableFuture<Long> reads; // of the last check
-  private @Nullable Timer pause; // null when it is over
+  private @Nullable CompletableFuture<Long> reads; // of the last history check
+  private @Nullable Timer pause; // null once the interval since the last check has passed
 
   CatchingUp(WatchManager manager, WatchStream stream, MemberFixes member) {
     this.manager = manager;
@@ -60,9 +73,10 @@ final class CatchingUp {
   }
 
   /**
-   * Returns whether a message must wait. If so, the stream gets it again later.
+   * Holds the message back if it may be for a watch that has not been checked yet, and returns
+   * whether it did. A held message is passed to the stream again after the check.
    *
-   * @param created the watch with the id of the message, if any
+   * @param created the watch that has the message's watch ID; null if there is none
    */
   boolean holdsBack(WatchResponse response, @Nullable Created created) {
     if (unchecked.isEmpty() || response.getCreated() || response.getCompactRevision() != 0) {
@@ -79,14 +93,19 @@ final class CatchingUp {
     return mustWait;
   }
 
-  /** Returns for how many held messages the stream must not request others. */
+  /**
+   * Returns the number of held messages beyond {@link #MAX_HELD_BYTES}. The stream must not request
+   * new messages in their place.
+   */
   int excessMessages() {
     return excessMessages;
   }
 
   /**
-   * Returns whether the end of the stream must wait, because a watch is to get all events before
-   * one that is too large. After other failures, the next stream sends the events again.
+   * Returns whether the stream's failure must be handled only after the held messages. That is
+   * necessary if the stream failed because of an oversized message, since a watch must get all
+   * events before that message. After any other failure, the next stream receives the held events
+   * again.
    */
   boolean holdsBackEnd(EtcdException failure) {
     heldEnd = failure.code() == Code.RESPONSE_TOO_LARGE && !held.isEmpty() ? failure : null;
@@ -168,7 +187,7 @@ final class CatchingUp {
     return taken;
   }
 
-  /** Called when the stream is over. */
+  /** Discards the held messages and cancels the check, because the stream has ended. */
   void stop() {
     unchecked.clear();
     takeHeld();

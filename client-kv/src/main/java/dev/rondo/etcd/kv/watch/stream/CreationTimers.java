@@ -8,27 +8,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when the {@link WatchCreations} of a stream get no further. The timers start again while
- * no endpoint is connected, because another stream would not help. Accessed only by tasks of the
- * {@link WatchManager}.
+ * The timeouts for creating watches on one stream, which detect that its {@link WatchCreations} are
+ * stuck. If a timer expires while the stream is not connected to any member, the timer is
+ * restarted, because moving the watches to another stream would not help. Accessed only by tasks of
+ * the {@link WatchManager}.
  */
 final class CreationTimers {
-  /** How long a watch waits until the server has created the one before it. */
+  /**
+   * How long a watch's create request may be queued behind an unanswered create request, before the
+   * watch moves to another stream.
+   */
   private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The stream whose creations are timed. */
+  /** The stream that is notified of the timeouts. */
   interface Owner {
-    /** Returns the member; empty while none is connected. */
+    /** Returns the stream's member; empty while the stream is not connected to one. */
     Optional<MemberKey> member();
 
     /**
-     * Called when the server has not responded to a creation in time.
+     * Called when the server has not responded to a create request in time.
      *
-     * @param isReceiving whether it has sent other messages in that time
+     * @param isReceiving whether the server has sent other messages on the stream during the wait
      */
     void responseTimedOut(boolean isReceiving);
 
-    /** Called when watches have waited too long until they can be requested. */
+    /** Called when queued watches have waited too long for their create requests to be sent. */
     void turnTimedOut();
   }
 
@@ -36,8 +40,8 @@ final class CreationTimers {
   private final WatchCreations creations;
   private final Owner stream;
   private @Nullable Timer response; // null if no watch is being created
-  private @Nullable Timer turn; // null if no watch waits until it can be requested
-  private boolean isReceiving; // since the timer for the response was started
+  private @Nullable Timer turn; // null if no create request is queued
+  private boolean isReceiving; // a message has arrived since the response timer was started
 
   CreationTimers(TaskLoop tasks, WatchCreations creations, Owner stream) {
     this.tasks = tasks;
@@ -45,7 +49,7 @@ final class CreationTimers {
     this.stream = stream;
   }
 
-  /** Starts the timers that are needed and do not run yet. */
+  /** Starts the timers that are needed and are not running yet. */
   void start() {
     if (response == null) {
       awaitResponse();

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Watches that wait for a stream after a failure, all until the end of the same backoff. Accessed
- * only by tasks of the {@link WatchManager}.
+ * Watches that are waiting to be assigned to a stream after a failure. They share one backoff, and
+ * are all assigned when it ends. Accessed only by tasks of the {@link WatchManager}.
  */
 final class DelayedWatches {
   private final StreamReopener reopener;

@@ -11,10 +11,15 @@ import dev.rondo.etcd.kv.range.RangeReader;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out by reads whether a compaction has removed changes that a watch needs. Before 3.4.36 and
- * 3.5.18, etcd does not always say so. It may drop the deletes of the compacted revision itself,
- * but still accepts a watch from there. Before 3.4.31 and 3.5.13 it also continues a compacted
- * watch with later changes if the queue of its stream is full.
+ * Uses reads to find out whether a compaction has removed changes that a watch needs. This is
+ * necessary because old etcd versions do not always report that to the watch:
+ *
+ * <ul>
+ *   <li>Before 3.4.36 and 3.5.18, a compaction may drop the deletes that were made at exactly the
+ *       compacted revision, but etcd still accepts a watch that starts there.
+ *   <li>Before 3.4.31 and 3.5.13, if the queue of a watch's stream is full, etcd continues a
+ *       compacted watch with later changes instead of cancelling it.
+ * </ul>
  */
 final class HistoryCheck {
   private static final String OPERATION = Rpcs.Watch.STREAM.operation();
@@ -25,14 +30,18 @@ final class HistoryCheck {
   /**
    * Creates a check.
    *
-   * @param key any key of the store that the user may read
+   * @param key the key to read, including any namespace prefix. It can be any key that the user has
+   *     permission to read
    */
   HistoryCheck(Calls calls, KeyRange key) {
     this.reader = WatchManager.reader(calls);
     this.key = key;
   }
 
-  /** Returns the revision of the last compaction if it is {@code next} or later, and else 0. */
+  /**
+   * Returns the revision of the last compaction if that revision is {@code next} or later, and 0
+   * otherwise.
+   */
   CompletableFuture<Long> compactionFrom(long next) {
     long before = Math.max(1, next - 1);
     return Operations.thenCall(
@@ -42,7 +51,10 @@ final class HistoryCheck {
             isCompacted ? searchAfter(before, 1) : CompletableFuture.completedFuture(0L));
   }
 
-  /** etcd does not name the revision when it refuses a read. So this takes ever longer steps. */
+  /**
+   * Searches for the revision of the compaction, which etcd does not report when it rejects a read.
+   * The search doubles its step until it finds a readable revision, and then bisects.
+   */
   private CompletableFuture<Long> searchAfter(long compacted, long step) {
     long further = compacted + step;
     return Operations.thenCall(
@@ -62,7 +74,7 @@ final class HistoryCheck {
         isCompacted -> isCompacted ? bisect(middle, kept) : bisect(compacted, middle));
   }
 
-  /** Returns whether the store can no longer be read at this revision. */
+  /** Returns whether etcd rejects a read at this revision as compacted. */
   CompletableFuture<Boolean> isCompacted(long revision) {
     return Operations.chain(
         OPERATION,

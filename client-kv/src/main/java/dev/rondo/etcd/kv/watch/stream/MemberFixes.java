@@ -20,19 +20,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which bugs the member of one stream has. It asks for the version when that is first needed.
- * Accessed only by tasks of the {@link WatchManager}.
+ * Determines which of etcd's watch bugs are fixed on the member that serves one stream. It asks the
+ * member for its version when the answer is first needed. Accessed only by tasks of the {@link
+ * WatchManager}.
  */
 final class MemberFixes {
   /**
-   * Which bugs of watches are fixed in a version of etcd.
+   * The watch bug fixes that an etcd version has.
    *
-   * @param isProgressOrdered whether the response to a progress request comes after all changes up
-   *     to its revision. Before 3.4.25 and 3.5.8 it could overtake them, and a client that relied
-   *     on it lost them when the stream broke. Notifications that the server sends on its own were
-   *     always in order.
-   * @param isHistoryComplete whether a watch from a past revision either gets all changes or is
-   *     told of a compaction; see {@link HistoryCheck}
+   * @param isProgressOrdered whether etcd sends the response to a progress request only after all
+   *     changes up to the response's revision. Before 3.4.25 and 3.5.8, the response could overtake
+   *     those changes, so a client that trusted it lost them if the stream broke. The periodic
+   *     notifications that etcd sends by itself are in order in all versions.
+   * @param isHistoryComplete whether a watch that starts at a past revision is guaranteed either to
+   *     receive all changes or to be told about a compaction; see {@link HistoryCheck}
    */
   record WatchFixes(boolean isProgressOrdered, boolean isHistoryComplete) {
     static final WatchFixes NONE = new WatchFixes(false, false);
@@ -59,7 +60,10 @@ final class MemberFixes {
       };
     }
 
-    /** Returns what counts if a load balancer had another member report the version. */
+    /**
+     * Returns the fixes to assume if a load balancer sent the version request to a different member
+     * than the stream's.
+     */
     WatchFixes ofAnotherMember() {
       return new WatchFixes(isProgressOrdered, false);
     }
@@ -68,9 +72,9 @@ final class MemberFixes {
   private final WatchManager manager;
   private final RpcStream<?> rpc;
   private final BooleanSupplier usesRequestedIds;
-  private final List<Consumer<WatchFixes>> waiting = new ArrayList<>(); // for the response
+  private final List<Consumer<WatchFixes>> waiting = new ArrayList<>(); // for the version
   private @Nullable WatchFixes known;
-  private long memberId; // from the responses of the stream; valid once a watch was created
+  private long memberId; // from the stream's create responses; 0 until the first one
 
   MemberFixes(WatchManager manager, RpcStream<?> rpc, BooleanSupplier usesRequestedIds) {
     this.manager = manager;
@@ -83,16 +87,19 @@ final class MemberFixes {
   }
 
   /**
-   * A server that chooses the ids may be etcd's gRPC proxy, which passes on the version of any
-   * member. It never responds to a progress request, and before 3.4.19 crashes.
+   * Returns whether the server may be etcd's gRPC proxy, which is the case until the server has
+   * used a watch ID that the client requested. The proxy reports the version of an arbitrary
+   * member, so that version cannot be trusted. The proxy never answers a progress request, and
+   * before 3.4.19 such a request crashes it.
    */
   boolean mayBeProxy() {
     return !usesRequestedIds.getAsBoolean();
   }
 
   /**
-   * Returns whether the member is known to respond to progress requests in order. Until it was
-   * asked, the version that its connection has reported counts.
+   * Returns whether the member is known to answer progress requests in order with its events. Until
+   * the member has answered this class's version request, the result is based on the version that
+   * was last reported on the stream's TCP connection.
    */
   boolean isProgressOrdered() {
     return !mayBeProxy()
@@ -100,7 +107,8 @@ final class MemberFixes {
   }
 
   /**
-   * Passes the fixes to {@code then}, now or in a later task; none if the member does not respond.
+   * Passes the member's fixes to {@code then}, either immediately or in a later task. If the
+   * version cannot be determined, {@code then} gets {@link WatchFixes#NONE}.
    */
   void request(Consumer<WatchFixes> then) {
     Optional<MemberKey> member = rpc.member();
@@ -134,7 +142,7 @@ final class MemberFixes {
   }
 
   private void received(@Nullable WatchFixes fixes, @Nullable Throwable failure) {
-    // Versions that restrict this call to administrators are new enough.
+    // etcd versions that allow Status only for administrators have all the fixes.
     boolean isRestricted = hasCode(failure, Code.PERMISSION_DENIED);
     known = isRestricted ? WatchFixes.ALL : fixes;
     List<Consumer<WatchFixes>> all = List.copyOf(waiting);

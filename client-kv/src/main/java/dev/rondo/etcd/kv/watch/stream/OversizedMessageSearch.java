@@ -6,21 +6,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watch whose next message is larger than the client accepts. Such a message ends the
- * whole stream, and does not show which watch it was for. So the watches of that stream first move
- * to one that asks for fragments. If that ends too, they are divided between two new streams, again
- * and again, until the watch is alone on its stream. Watches that disturbed their stream in other
- * ways are separated from the others as well. Accessed only by tasks of the {@link WatchManager}.
+ * Finds the watch whose next message is larger than the client accepts, by bisection. gRPC fails
+ * the whole stream because of such a message, without saying which watch the message was for.
+ *
+ * <p>The watches of the failed stream first move to a stream on which they ask etcd to split large
+ * messages into fragments. If that stream fails too, its watches are divided between two new
+ * streams. This is repeated until the responsible watch is alone on its stream.
+ *
+ * <p>The same mechanism isolates watches that have disturbed their stream in other ways, for
+ * example because their creation timed out. Accessed only by tasks of the {@link WatchManager}.
  */
 final class OversizedMessageSearch {
   /**
-   * How many times in a row the stream must fail with only this watch, at the same revision. A
-   * single failure can be a coincidence: until etcd has sent the create response, it does not split
-   * messages into fragments.
+   * How many times in a row a stream with only one watch must fail at the same revision, before
+   * that watch is blamed for the oversized message. A single failure can be a coincidence, because
+   * etcd does not split a watch's messages into fragments until it has sent the create response.
    */
   private static final int REQUIRED_FAILURES = 3;
 
-  /** Watches that share a stream with each other, and with no other watches. */
+  /** A group of watches that may share a stream with each other, but not with any other watch. */
   static final class Half {
     final boolean isFragmented;
 
@@ -33,19 +37,22 @@ final class OversizedMessageSearch {
 
   private final Map<ResumableWatch, SearchState> states = new HashMap<>();
 
-  /** Returns the half that a watch belongs to; null if it may share a stream with any other. */
+  /** Returns the group in which the watch is isolated, or null if the watch is not isolated. */
   @Nullable Half half(ResumableWatch watch) {
     SearchState searchState = states.get(watch);
     return searchState == null ? null : searchState.half();
   }
 
-  /** Moves these watches to a stream of their own, which asks for fragments. */
+  /** Puts the watches into a new group, whose stream will ask etcd for fragments. */
   void askForFragments(List<ResumableWatch> watches) {
     Half half = new Half(true);
     watches.forEach(watch -> states.put(watch, new SearchState(half, watch.next(), 0)));
   }
 
-  /** Adds the watches of a stream with fragments that ended because of an oversized message. */
+  /**
+   * Takes the next bisection step for the watches of a stream that failed because of an oversized
+   * message, although it had asked for fragments.
+   */
   void add(List<ResumableWatch> watches) {
     if (watches.size() == 1) {
       ResumableWatch alone = watches.get(0);
@@ -57,7 +64,7 @@ final class OversizedMessageSearch {
     askForFragments(watches.subList(half, watches.size()));
   }
 
-  /** Separates these watches from all others, because they disturbed the stream that they left. */
+  /** Puts the watches into a new group, because they have disturbed their previous stream. */
   void isolate(List<ResumableWatch> watches) {
     Half half =
         new Half(watches.stream().map(this::half).anyMatch(was -> was != null && was.isFragmented));
@@ -71,17 +78,19 @@ final class OversizedMessageSearch {
     return searchState == null || searchState.next() != watch.next() ? 0 : searchState.failures();
   }
 
-  /** Returns whether the oversized message is for this watch. */
+  /**
+   * Returns whether the search has identified this watch as the recipient of the oversized message.
+   */
   boolean isFound(ResumableWatch watch) {
     return failuresAlone(watch) >= REQUIRED_FAILURES;
   }
 
-  /** Removes the watches of a half that had no oversized message for a while. */
+  /** Ends the isolation of a group whose stream has had no oversized message for a while. */
   void clear(Half half) {
     states.values().removeIf(searchState -> searchState.half() == half);
   }
 
-  /** Removes a watch that is over. */
+  /** Removes a watch from the search, for example because it has ended or was closed. */
   void forget(ResumableWatch watch) {
     states.remove(watch);
   }

@@ -15,8 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests progress for the watches of one stream, and passes each response to those that it is
- * for. Accessed only by tasks of the {@link WatchManager}.
+ * Sends the progress requests of one stream, and passes each response to the watches that it
+ * applies to. Progress responses keep the resume revision of a quiet watch (one whose keys rarely
+ * change) recent, and show that a watch has caught up on past revisions. Accessed only by tasks of
+ * the {@link WatchManager}.
  */
 final class ProgressRequests {
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
@@ -25,13 +27,18 @@ final class ProgressRequests {
   private final WatchManager manager;
   private final RpcStream<WatchRequest> rpc;
   private final MemberFixes fixes;
-  private final Collection<Created> created; // a view, which only the stream changes
+  private final Collection<Created> created; // a live view of the stream's watches
   private final Runnable onRefresh;
   private @Nullable Timer refresh; // null until a watch was created
   private @Nullable Timer catchUp; // null unless a watch is catching up
   private long requests;
-  private long responses; // etcd ignores some requests
-  private long futureRevision; // of a watch; until then, etcd responds to no progress request
+  private long responses; // can be fewer than the requests, because etcd ignores some
+
+  /**
+   * The highest start revision of a watch that started in the future. etcd ignores all progress
+   * requests on the stream until it has reached this revision.
+   */
+  private long futureRevision;
 
   ProgressRequests(
       WatchManager manager,
@@ -46,7 +53,7 @@ final class ProgressRequests {
     this.onRefresh = onRefresh;
   }
 
-  /** Called when the server has created a watch that needs the revision {@code next}. */
+  /** Called when the server has created a watch whose next revision is {@code next}. */
   void watchCreated(long next) {
     if (next > manager.calls().history().latest().revision() + 1) {
       futureRevision = Math.max(futureRevision, next);
@@ -55,19 +62,26 @@ final class ProgressRequests {
     if (refresh == null) {
       scheduleRefresh();
       if (rpc.reportedVersion().isEmpty()) {
-        fixes.request(known -> {}); // a member that shuts down can no longer be asked
+        // Ask for the version in advance: a member that is shutting down cannot be asked.
+        fixes.request(known -> {});
       }
     }
   }
 
-  /** Shortens the interval by up to a tenth at random, so that timers do not fire all together. */
+  /**
+   * Schedules the next periodic request. The interval is shortened by a random jitter of up to 10%,
+   * so that the timers of different streams do not all fire together.
+   */
   private void scheduleRefresh() {
     long interval = REFRESH_INTERVAL.toNanos();
     long jitter = (long) (interval * manager.calls().scheduler().random().nextDouble() / 10);
     refresh = manager.tasks().after(interval - jitter, this::refresh);
   }
 
-  /** Requests progress, so that the next revisions of idle watches are not compacted. */
+  /**
+   * Sends the periodic progress request, which advances the resume revisions of quiet watches
+   * before etcd compacts them.
+   */
   private void refresh() {
     scheduleRefresh();
     onRefresh.run();
@@ -81,8 +95,11 @@ final class ProgressRequests {
   }
 
   /**
-   * etcd responds to a progress request only once it has sent all watches their past. A short past
-   * is worth one request too: a proxy may cut each stream before its first regular one.
+   * Requests progress to find out whether the watches have caught up: etcd answers only once it has
+   * sent all past events to all watches on the stream. The request is repeated while a watch is
+   * catching up on many revisions, or {@linkplain WatchFreshness#awaitsProgress needs a response}.
+   * A watch that is only a few revisions behind still gets one request, because a proxy may close
+   * every stream before the first periodic request is due.
    */
   private void askWhetherCaughtUp() {
     catchUp = null;
@@ -100,7 +117,7 @@ final class ProgressRequests {
     return created.stream().map(Created::watch);
   }
 
-  /** Requests progress if the server responds in order. */
+  /** Requests progress, unless the member's response could overtake events. */
   void requestIfOrdered() {
     fixes.request(
         known -> {
@@ -115,7 +132,9 @@ final class ProgressRequests {
     rpc.send(Rpcs.Watch.PROGRESS);
   }
 
-  /** Also called for the requests that the balancer sends. */
+  /**
+   * Counts a progress request. Also called for the requests that the balancer sends on this stream.
+   */
   void countRequest() {
     requests++;
   }
@@ -124,7 +143,10 @@ final class ProgressRequests {
     return requests;
   }
 
-  /** Passes a response on, and returns its revision; empty if it may have overtaken changes. */
+  /**
+   * Passes a progress response to the watches that it applies to, and returns its revision. If the
+   * response may have overtaken events, it is ignored and the result is empty.
+   */
   Optional<Revision> received(ResponseHeader header) {
     responses = Math.min(responses + 1, requests);
     if (!fixes.isProgressOrdered()) {

@@ -18,20 +18,23 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The state of a watch that the application sees. It outlasts a {@link WatchPhase}: until the watch
- * is live again, it says why the watch left its stream. Tasks of the {@link WatchManager} write,
- * and any thread reads.
+ * The {@link WatchState} of a watch as the application sees it, and the listeners for its changes.
+ * This state is separate from the internal {@link WatchPhase}: after a watch has left its stream,
+ * the state keeps showing the reason, such as {@code DISCONNECTED} or {@code BEHIND}, until a
+ * server has created the watch again. Written by tasks of the {@link WatchManager}, and read by any
+ * thread.
  */
 final class PublishedState {
   /**
-   * A state, and when it began.
+   * A state, and the time at which it began.
    *
-   * @param inactiveSince when the watch started or was last active, unless it is active
+   * @param inactiveSince when the watch was last active, or when it started if it has never been
+   *     active; meaningless while the state is {@code ACTIVE}
    */
   private record StateSince(WatchState state, long since, long inactiveSince) {}
 
   private final LongSupplier clock;
-  private final KeyRange keys; // with the prefix of the namespace
+  private final KeyRange keys; // including the namespace prefix
   private final WatchDelivery delivery;
   private final List<Consumer<WatchState>> listeners = new CopyOnWriteArrayList<>();
   private volatile StateSince current;
@@ -105,7 +108,7 @@ final class PublishedState {
     return Duration.ofNanos(Math.max(0, clock.getAsLong() - then));
   }
 
-  /** Adds a listener, which {@code executor} calls for one change at a time. */
+  /** Adds a state listener. It is called on {@code executor}, for one state change at a time. */
   Subscription addListener(Consumer<WatchState> listener, Executor executor) {
     Objects.requireNonNull(listener, "listener");
     Executor callbacks = new SerialExecutor(executor, "the listener for the state of a watch");

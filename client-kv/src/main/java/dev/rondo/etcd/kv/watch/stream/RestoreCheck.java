@@ -13,10 +13,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a restore from a backup when watches are created. After a restore, revisions start again
- * from a lower one, and etcd silently lets a watch wait for a future revision. A member that lags
- * behind looks the same. So this class reads through a quorum, and the {@link RestoreDetector}
- * evaluates the response. Accessed only by tasks of the {@link WatchManager}.
+ * Checks whether etcd has been restored from a backup, when a member creates a watch.
+ *
+ * <p>After a restore, the revision is lower than before, and etcd silently lets a resumed watch
+ * wait for a revision that is in the future again. But a member that is merely lagging also reports
+ * a lower revision. To tell the two apart, this class sends a linearizable read, whose response
+ * header the {@link RestoreDetector} evaluates.
+ *
+ * <p>Accessed only by tasks of the {@link WatchManager}.
  */
 final class RestoreCheck {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
@@ -24,12 +28,18 @@ final class RestoreCheck {
 
   private final WatchManager manager;
   private final Backoff backoff;
-  private final Set<ResumableWatch> unchecked = new LinkedHashSet<>(); // one reads for all
-  private final Set<ResumableWatch> doubted = new LinkedHashSet<>(); // their member is behind
-  // Their member has a lower term, and the read in flight may be answered by the store before it.
+
+  /** The watches that need a check. One read checks all of them. */
+  private final Set<ResumableWatch> unchecked = new LinkedHashSet<>();
+
+  /** The watches whose member reported a lower revision or Raft term than the client has seen. */
+  private final Set<ResumableWatch> doubted = new LinkedHashSet<>();
+
+  // The watches whose member reported a lower Raft term. A read that is already in flight may have
+  // been answered before the restore, so only the next read counts for these watches.
   private final Set<ResumableWatch> awaitingNextRead = new LinkedHashSet<>();
-  private final List<Runnable> waiting = new ArrayList<>(); // until there is no doubt
-  private boolean isReading; // or waits until it may read again
+  private final List<Runnable> waiting = new ArrayList<>(); // run once no restore is suspected
+  private boolean isReading; // also true during the backoff after a failed read
 
   RestoreCheck(WatchManager manager) {
     this.manager = manager;
@@ -57,13 +67,17 @@ final class RestoreCheck {
     }
   }
 
-  /** Returns whether the member of this watch may serve a restored store. Its changes must wait. */
+  /**
+   * Returns whether the member of this watch may have been restored from a backup. If so, the
+   * watch's events must be held back.
+   */
   boolean doubts(ResumableWatch watch) {
     return doubted.contains(watch);
   }
 
   /**
-   * Runs {@code then} once there is no doubt. If the store was replaced, watches know it by then.
+   * Runs {@code then} as soon as no restore is suspected for any watch. If the store was in fact
+   * replaced, the watches have been told by that time.
    */
   void whenCertain(Runnable then) {
     waiting.add(then);
@@ -78,7 +92,10 @@ final class RestoreCheck {
     }
   }
 
-  /** Reads a key of the first watch, which the user may read if that watch is allowed. */
+  /**
+   * Sends the read for all unchecked watches. It reads a key of the first watch, because a user who
+   * may watch a key may also read it.
+   */
   private void read() {
     unchecked.removeIf(ResumableWatch::isOver);
     doubted.retainAll(unchecked);
@@ -102,13 +119,16 @@ final class RestoreCheck {
     }
     if (!(failure instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER)) {
-      doubted.remove(first); // it would wait forever
+      doubted.remove(first); // otherwise its events would be held back forever
       releaseIfCertain();
     }
     manager.tasks().after(backoff.next(), () -> readAfter(first));
   }
 
-  /** Lets the other watches read first, because this one alone may have no permission. */
+  /**
+   * Retries the read with the key of another watch, if there is one, because the user may lack
+   * permission only for the key that failed.
+   */
   private void readAfter(ResumableWatch failed) {
     unchecked.remove(failed);
     unchecked.add(failed);

@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of a watch, which resumes on another stream when its stream ends. It knows the
- * next revision to receive, and moves from one {@link WatchPhase} to another in tasks of the {@link
- * WatchManager} only.
+ * The state machine of one watch. It tracks the next revision that the watch needs, so that the
+ * watch can resume on another stream without losing or repeating an event. The application controls
+ * it through a {@link WatchHandle}. Only tasks of the {@link WatchManager} move the watch from one
+ * {@link WatchPhase} to another.
  */
 final class ResumableWatch {
   private static final Logger log = LoggerFactory.getLogger(ResumableWatch.class);
@@ -45,10 +46,10 @@ final class ResumableWatch {
   private final WatchFreshness freshness;
   private final PublishedState state;
 
-  // Accessed only by tasks.
+  // Accessed only by tasks of the WatchManager.
   private WatchPhase phase = new Unassigned();
-  private long next; // the next revision to receive; 0 until creation if that sets it
-  private int epoch; // of the store that has this revision
+  private long next; // the next revision to receive; see next()
+  private int epoch; // identifies the store that next refers to; changes with each restore
 
   ResumableWatch(
       WatchManager manager,
@@ -100,12 +101,15 @@ final class ResumableWatch {
     return freshness;
   }
 
-  /** Returns the request that creates this watch on a stream, from the next revision on. */
+  /** Returns the request that creates this watch on a stream, starting at its next revision. */
   WatchRequest request(long id, boolean isFragmented) {
     return range.create(options, next, id, isFragmented);
   }
 
-  /** Returns the next revision to receive; 0 until a watch from "now" was created. */
+  /**
+   * Returns the next revision to receive. For a watch without a start revision, this is 0 until a
+   * server has created the watch.
+   */
   long next() {
     return next;
   }
@@ -144,7 +148,10 @@ final class ResumableWatch {
     freshness.detached();
   }
 
-  /** Called when the member that serves the watch becomes stale, or is no longer. */
+  /**
+   * Sets the state to {@code STALE} or {@code ACTIVE}, depending on whether the member that serves
+   * the watch is stale.
+   */
   void memberIsStale(boolean isStale) {
     state.set(isStale ? WatchState.STALE : WatchState.ACTIVE);
   }
@@ -159,7 +166,7 @@ final class ResumableWatch {
     boolean wasCutOff = state.get() == WatchState.DISCONNECTED;
     freshness.created(stream, header.revision().value(), next, isProgressOrdered, manager.now());
     attempts.clearLoadFailure();
-    // first, because the caller may read the state as soon as the wait ends
+    // Set the state first, because the caller may read it as soon as its future completes.
     memberIsStale(stream.isStale());
     attempts.succeeded();
     if (wasCutOff) {
@@ -167,7 +174,10 @@ final class ResumableWatch {
     }
   }
 
-  /** Accepts changes of whole revisions, in order, and returns whether more may follow. */
+  /**
+   * Adds changes to the buffer. They must be complete revisions, in order. Returns false if the
+   * watch accepts no more changes, because its buffer is full or it has been closed.
+   */
   boolean accept(List<WatchEvent.Change> changes, ResponseHeader header) {
     if (changes.isEmpty() || delivery.isClosed()) {
       return !delivery.isClosed();
@@ -181,7 +191,7 @@ final class ResumableWatch {
     if (taken < wanted.size()) {
       state.set(WatchState.BEHIND);
       moveTo(new Parked());
-    } else if (next <= last.value()) { // the last revisions changed only slots
+    } else if (next <= last.value()) { // the last revisions changed only slot keys
       advanceTo(last);
       delivery.skipTo(last, header);
     }
@@ -207,7 +217,9 @@ final class ResumableWatch {
     }
   }
 
-  /** Called when there are no more changes up to the revision of {@code header}. */
+  /**
+   * Called when etcd confirms that it has sent all changes up to the revision in {@code header}.
+   */
   void progress(ResponseHeader header) {
     Revision revision = header.revision();
     if (revision.value() < next - 1) {
@@ -227,7 +239,7 @@ final class ResumableWatch {
     streamEnded(null);
   }
 
-  /** Called when the stream ended or could not be opened. */
+  /** Called when the watch's stream has ended or could not be opened. */
   void streamEnded(@Nullable EtcdException failure) {
     if (failure != null && attempts.preventsCreation(failure)) {
       end(new WatchEnd.Refused(failure));
@@ -242,8 +254,10 @@ final class ResumableWatch {
   }
 
   /**
-   * Lets a watch from "now" start at the revision that a member has. The clients that Rondo stands
-   * in for create it there, and their callers cannot wait until it exists.
+   * Chooses a start revision for a watch that has none while the cluster has no leader, by reading
+   * a member's local revision. This is done only when Rondo stands in for another client library,
+   * such as jetcd. Those libraries create the watch on a member even without a leader, and their
+   * callers have no way to wait until the watch exists.
    */
   private void startWithoutLeader() {
     if (isDropIn && next == 0) {
@@ -258,7 +272,7 @@ final class ResumableWatch {
   private void restartAfter(Revision revision) {
     if (next == 0 && (phase instanceof Unassigned || phase instanceof Attached)) {
       startAfter(revision);
-      moveTo(new Unassigned()); // a request that is on its way has no revision
+      moveTo(new Unassigned()); // a create request in flight lacks the start revision
       manager.assignLater(this);
     }
   }
@@ -275,7 +289,10 @@ final class ResumableWatch {
     failed(failure);
   }
 
-  /** Called when this watch left its stream because of a failure that others do not have. */
+  /**
+   * Called when this watch has left its stream because of a failure that affects only this watch.
+   * The watch is retried after a backoff.
+   */
   void failed(EtcdException failure) {
     disconnected(failure);
     manager.retryLater(this);
@@ -288,7 +305,7 @@ final class ResumableWatch {
     }
   }
 
-  /** Called when a server refuses this watch, but keeps the stream open. */
+  /** Called when a server rejects or cancels this watch, but keeps the stream open. */
   void refused(WatchStream by, EtcdException failure) {
     Code code = failure.code();
     if (attempts.tryAnotherToken(code)) {
@@ -305,10 +322,10 @@ final class ResumableWatch {
   }
 
   /**
-   * Reads from the range to verify that permission is denied. Before 3.5, etcd also denies
-   * permission when a token has expired. A read is refused with the real reason, and then gets a
-   * new token. So if the range can be read, it can also be watched, with the new token or at
-   * another member.
+   * Checks a "permission denied" error by reading from the watched range. Before 3.5, etcd also
+   * rejects a watch with that error if the authentication token has expired. A read is rejected
+   * with the true reason, and then obtains a new token if necessary. So if the read succeeds, the
+   * watch is retried, and can succeed with the new token or on another member.
    */
   private void checkDenial(WatchStream by) {
     CompletableFuture<?> read = range.reader().readAnyKey(range.names());
@@ -324,7 +341,7 @@ final class ResumableWatch {
     phase = new Unassigned();
     if (failure instanceof EtcdException found
         && (found.code() == Code.PERMISSION_DENIED || attempts.preventsCreation(found))) {
-      end(new WatchEnd.Refused(found)); // the denial of a read names the user and the range
+      end(new WatchEnd.Refused(found)); // the read's error includes the user and the range
       return;
     }
     if (failure == null) {
@@ -342,19 +359,24 @@ final class ResumableWatch {
   }
 
   /**
-   * Ends or resyncs the watch if this compaction may have removed changes that it needs, on a
-   * member that drops the deletes of the compacted revision itself.
+   * Ends or resyncs the watch if the compaction at this revision may have removed changes that the
+   * watch needs. Called for etcd versions in which a compaction also drops the deletes that were
+   * made at exactly the compacted revision.
    */
   void compactedAt(long compaction) {
     if (next < compaction) {
       missedChanges(new WatchEnd.Compacted(Revision.of(compaction)));
     } else if (next == compaction && options.hasDeletes()) {
-      // Not the same revision, or an application that watches from there would never get further.
+      // Report the following revision. Otherwise an application that starts a new watch at the
+      // reported revision would fail in the same way forever.
       missedChanges(new WatchEnd.Compacted(Revision.of(compaction + 1)));
     }
   }
 
-  /** Resyncs the watch after it missed changes, or ends it for this reason. */
+  /**
+   * Called when the watch cannot get all changes. Resyncs the watch if its options allow that, and
+   * otherwise ends it with the given reason.
+   */
   void missedChanges(WatchEnd reason) {
     if (!options.resyncsWhenCompacted()) {
       end(reason);
@@ -367,7 +389,7 @@ final class ResumableWatch {
     resync(reason instanceof WatchEnd.StoreReplaced);
   }
 
-  /** Delivers the current contents of the range, and then watches it from the next revision on. */
+  /** Delivers the current contents of the range, and then watches for all later changes. */
   void resync(boolean isRestored) {
     enterResync(isRestored).start();
   }
@@ -380,7 +402,7 @@ final class ResumableWatch {
     }
   }
 
-  /** Called when the range could not be read or watched, and will be read again. */
+  /** Called when reading or watching the range has failed, and the read will be retried. */
   void loadFailed(EtcdException failure) {
     if (!keepsTrying) {
       warnIfLoginRefused(failure);
@@ -406,12 +428,15 @@ final class ResumableWatch {
   boolean acceptPage(WatchEvent.Resynced page, ResponseHeader header) {
     boolean isTaken = delivery.buffer().offer(page, header);
     if (!delivery.hasListener()) {
-      attempts.handOut(); // or nobody would take the pages
+      attempts.handOut(); // the application needs the watch in order to consume the pages
     }
     return isTaken;
   }
 
-  /** Called when all contents of the range at {@code revision} were delivered. */
+  /**
+   * Called when the application has consumed all pages of a resync that was read at {@code
+   * revision}.
+   */
   void resynced(Revision revision) {
     next = revision.value() + 1;
     manager.assign(this);
@@ -425,8 +450,11 @@ final class ResumableWatch {
   }
 
   /**
-   * Ends the watch, unless it keeps trying. If the application has it, buffered events are still
-   * delivered.
+   * Ends the watch. If the application already has the watch, it still gets the buffered events and
+   * then the reason. Otherwise the call that starts the watch fails.
+   *
+   * <p>A watch that {@linkplain RevisionListener#keepsTrying keeps trying} reads its range again
+   * instead, unless the connection was closed.
    */
   void end(WatchEnd reason) {
     if (keepsTrying && !(reason instanceof WatchEnd.ConnectionClosed)) {

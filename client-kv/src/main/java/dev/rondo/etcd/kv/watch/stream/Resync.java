@@ -18,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the current contents of a watched range, and adds them to the watch's buffer page by page.
- * The next page is requested when the buffer has capacity, and the watch continues when it has
- * capacity after the last one. Accessed only by tasks of the {@link WatchManager}.
+ * Reads the current contents of a watched range page by page, and adds the pages to the watch's
+ * buffer. Each further page is requested once the buffer is empty. When the buffer is empty after
+ * the last page, the watch resumes at the revision after the read. Accessed only by tasks of the
+ * {@link WatchManager}.
  */
 final class Resync {
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
@@ -29,11 +30,11 @@ final class Resync {
   private final ResumableWatch watch;
   private final boolean isRestored;
   private final Backoff backoff;
-  private final GrowingTimeout timeout; // of a page
+  private final GrowingTimeout timeout; // for reading one page
   private PageSize size;
-  private @Nullable KeyRange rest; // not in the buffer yet; null after the last page
+  private @Nullable KeyRange rest; // the keys not buffered yet; null after the last page
   private Revision revision = Revision.NONE; // NONE until the first page is in the buffer
-  private RangeReader.@Nullable Page waiting; // for capacity
+  private RangeReader.@Nullable Page waiting; // a page that did not fit into the buffer
   private @Nullable CompletableFuture<RangeReader.Page> pendingPage;
   private @Nullable Timer retryTimer;
   private boolean isOver;
@@ -41,7 +42,8 @@ final class Resync {
   /**
    * Creates a resync.
    *
-   * @param isRestored whether the store was replaced
+   * @param isRestored whether the resync is needed because the store was replaced, for example by a
+   *     restore from a backup
    */
   Resync(WatchManager manager, ResumableWatch watch, boolean isRestored) {
     this.manager = manager;
@@ -105,7 +107,7 @@ final class Resync {
       watch.end(new WatchEnd.Refused(known));
     } else {
       if (code == Code.DEADLINE_EXCEEDED || code == Code.SERVER_DEADLINE_EXCEEDED) {
-        if (size.keys() == 1) { // or one large value would hold the watch up for good
+        if (size.keys() == 1) { // otherwise one large value could block the watch forever
           timeout.requestEnded(/* hasExpired= */ true);
         }
         size = size.afterTimeout();
@@ -129,7 +131,7 @@ final class Resync {
     size = page.nextSize();
   }
 
-  /** Called when the buffer has capacity for the next page. */
+  /** Called when the buffer has become empty, and so has room for the next page. */
   void roomAvailable() {
     if (waiting != null) {
       deliver(waiting);

@@ -12,27 +12,30 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Joins the events that one stream brings for one watch into whole revisions, and checks their
- * order. Accessed only by tasks of the {@link WatchManager}.
+ * Joins the events that one watch receives on one stream into complete revisions, because etcd may
+ * split a revision across several fragments. Also checks that the events are in order. Accessed
+ * only by tasks of the {@link WatchManager}.
  */
 final class RevisionAssembler {
   private final ResumableWatch watch;
   private final Function<String, EtcdException> malformed;
 
   /**
-   * The revision after which a watch from "now" starts, and -1 for other watches. etcd may register
-   * the watch before it reads the revision for the response, and then also sends the changes in
-   * between.
+   * Events up to and including this revision are dropped. It is the revision in the create response
+   * for a watch without a start revision, and -1 for other watches. etcd may register the watch
+   * before it reads the revision for that response, and then also sends the changes that were made
+   * in between.
    */
   private final long skipped;
 
   private List<WatchEvent.Change> pending = new ArrayList<>(); // of an incomplete revision
 
   /**
-   * Creates an assembler, before the watch learns of its creation.
+   * Creates an assembler. Must be called before {@link ResumableWatch#created}, which sets the next
+   * revision of a watch that has no start revision.
    *
-   * @param createdAt the store's revision in the response to the creation
-   * @param malformed returns the exception for a description of what the server did wrong
+   * @param createdAt the store's revision in the create response
+   * @param malformed creates an exception from a description of the server's protocol violation
    */
   RevisionAssembler(
       ResumableWatch watch, Revision createdAt, Function<String, EtcdException> malformed) {
@@ -42,7 +45,7 @@ final class RevisionAssembler {
   }
 
   /**
-   * Passes the revisions that this response completes to the watch.
+   * Adds the events of a response, and passes all revisions that are then complete to the watch.
    *
    * @throws EtcdException if an event is invalid or out of order
    */
@@ -75,13 +78,14 @@ final class RevisionAssembler {
   }
 
   /**
-   * Returns false if the buffer is full. The rest of a large message is then not worth converting.
+   * Passes the complete revisions to the watch. Returns false if the watch's buffer is full, in
+   * which case converting the rest of a large message would be wasted work.
    */
   private boolean pass(WatchResponse response, boolean goesOn) {
     return watch.accept(takeComplete(goesOn), Wire.header(response.getHeader()));
   }
 
-  /** Passes on a progress notification, unless a revision is incomplete. */
+  /** Passes a progress notification to the watch, unless a revision is still incomplete. */
   void progress(ResponseHeader header) {
     if (pending.isEmpty()) {
       watch.progress(header);
@@ -89,8 +93,8 @@ final class RevisionAssembler {
   }
 
   /**
-   * Removes and returns the complete revisions. The last revision of a fragment may continue in the
-   * next one.
+   * Removes and returns the events of all complete revisions. The last revision of a fragment stays
+   * pending, because it may continue in the next fragment.
    */
   private List<WatchEvent.Change> takeComplete(boolean goesOn) {
     List<WatchEvent.Change> all = pending;

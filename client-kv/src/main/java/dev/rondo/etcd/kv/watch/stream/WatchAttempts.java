@@ -21,23 +21,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts to create one watch, at first and whenever it resumes: how long they may take, which
- * failures are worth another one, and what the caller who waits for the first is told. Accessed
- * only by tasks of the {@link WatchManager}.
+ * Tracks the attempts to create one watch on a server, both initially and whenever the watch
+ * resumes. It decides how long an attempt may take and which failures are retried, and it completes
+ * the future of the caller that started the watch. Accessed only by tasks of the {@link
+ * WatchManager}.
  */
 final class WatchAttempts {
+  /**
+   * How long the first member gets to create the watch. Each further member gets twice as long, up
+   * to {@link #MAX_TIMEOUT}, because the whole cluster may be slow.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(2);
 
   private final Calls calls;
   private final OperationFuture<Watch> caller;
-  private final Watch handle; // what the caller gets
+  private final Watch handle; // the result of the caller's future
   private boolean isHandedOut;
   private volatile boolean wasCreated; // read by any thread
   private @Nullable EtcdException lastFailure;
 
-  // Since a server last created the watch.
+  // The following fields are reset whenever a server creates the watch.
   private final TokenRenewals tokenRenewals = new TokenRenewals();
   private final GrowingTimeout timeout = new GrowingTimeout(TIMEOUT, MAX_TIMEOUT);
   private final Backoff restartBackoff;
@@ -50,7 +56,10 @@ final class WatchAttempts {
     this.restartBackoff = new Backoff(calls.scheduler(), MAX_RESTART_DELAY);
   }
 
-  /** Lets the caller wait as long as a call may take. */
+  /**
+   * Starts the caller's deadline, which is the call timeout. Calls {@code timedOut} if the deadline
+   * expires.
+   */
   void startDeadline(TaskLoop tasks, Consumer<EtcdException> timedOut) {
     Duration limit = calls.settings().timeout();
     caller.startDeadline(tasks, limit, () -> timedOut.accept(notCreatedWithin(limit)));
@@ -72,12 +81,12 @@ final class WatchAttempts {
     caller.stopDeadline();
   }
 
-  /** Returns whether the application has the watch. */
+  /** Returns whether the watch has been returned to the application. */
   boolean isHandedOut() {
     return isHandedOut;
   }
 
-  /** Gives the watch to the caller, unless that has it already. */
+  /** Completes the caller's future with the watch, unless that has already been done. */
   void handOut() {
     if (!isHandedOut) {
       isHandedOut = true;
@@ -85,7 +94,7 @@ final class WatchAttempts {
     }
   }
 
-  /** Tells the caller why there is no watch. */
+  /** Fails the caller's future with the reason why the watch could not be created. */
   void giveUp(WatchEnd reason) {
     caller.end(null, asFailure(reason));
   }
@@ -96,14 +105,21 @@ final class WatchAttempts {
         : WatchEndedException.of(reason);
   }
 
-  /** Records why a watch that keeps trying is not loaded, and returns whether the code is new. */
+  /**
+   * Records why a watch that {@linkplain RevisionListener#keepsTrying keeps trying} could not read
+   * or watch its range. Returns whether the error code differs from the code of the previous
+   * failure.
+   */
   boolean recordLoadFailure(EtcdException failure) {
     EtcdException before = loadFailure;
     loadFailure = failure;
     return before == null || before.code() != failure.code();
   }
 
-  /** Returns that failure, to any thread. */
+  /**
+   * Returns the failure that {@link #recordLoadFailure} has last recorded; empty if a server has
+   * created the watch since. May be called by any thread.
+   */
   Optional<EtcdException> loadFailure() {
     return Optional.ofNullable(loadFailure);
   }
@@ -113,7 +129,7 @@ final class WatchAttempts {
     restartBackoff.reset();
   }
 
-  /** Returns how long to wait before the range is read again from its start. */
+  /** Returns the next backoff before the whole range is read again. */
   Duration nextRestartDelay() {
     return restartBackoff.next();
   }
@@ -139,17 +155,23 @@ final class WatchAttempts {
     return timeout.current();
   }
 
-  /** Gives the next member twice the time. */
+  /** Doubles the timeout for the next attempt, up to {@link #MAX_TIMEOUT}. */
   void extendTimeout() {
     timeout.requestEnded(/* hasExpired= */ true);
   }
 
-  /** Returns whether this error ends the wait of the caller. */
+  /**
+   * Returns whether the caller is still waiting for the watch and should get this failure, because
+   * retrying would not help.
+   */
   boolean preventsCreation(EtcdException failure) {
     return !isHandedOut && calls.isFinal(failure);
   }
 
-  /** Returns whether etcd would refuse the next read as well. A wrong cluster is an outage. */
+  /**
+   * Returns whether this error is permanent, so that etcd would reject the next read as well. A
+   * cluster ID mismatch is not permanent: it is treated as an outage.
+   */
   boolean isLastingRefusal(Code code) {
     return code.text() != null
         && !code.isTransient()
@@ -157,7 +179,10 @@ final class WatchAttempts {
         && !waitsForCredentials(code);
   }
 
-  /** Returns whether the watch was running, and outlasts an error that a rotation may cause. */
+  /**
+   * Returns whether the watch should wait for valid credentials instead of ending. That applies if
+   * the application already has the watch, and a rotation of credentials may have caused the error.
+   */
   boolean waitsForCredentials(Code code) {
     boolean isTokenAwaited =
         TokenRefusal.isTokenRefused(code)
@@ -165,13 +190,20 @@ final class WatchAttempts {
     return isHandedOut && (code == Code.AUTH_FAILED || isTokenAwaited);
   }
 
-  /** A watch that was running also retries a fixed token, which another member may accept. */
+  /**
+   * Returns whether to retry because etcd has rejected the token, and counts that retry. A watch
+   * that the application already has is retried even if its token is fixed and cannot be renewed,
+   * because another member may accept the token.
+   */
   boolean tryAnotherToken(Code code) {
     int least = isHandedOut ? TokenRefusal.MAX_TOKEN_RENEWALS : 0;
     return tokenRenewals.tryAnother(code, Math.max(calls.maxTokenRenewals(), least));
   }
 
-  /** A denial may be the refusal of a token, and counts as one. */
+  /**
+   * Returns whether a "permission denied" error may be checked with a read. The error may really
+   * mean that the token has expired, so each check counts towards the limit on token renewals.
+   */
   boolean tryCheckDenial() {
     return tokenRenewals.tryAnother(Code.INVALID_AUTH_TOKEN, TokenRefusal.MAX_TOKEN_RENEWALS);
   }

@@ -19,12 +19,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the batches of a watch until they are consumed, including the batch that the consumer is
- * processing. The watch adds batches and never waits. There is a single consumer. Safe for use by
- * multiple threads.
+ * Buffers the batches of a watch until the application has consumed them. The batch that the
+ * application is processing still counts towards the limits. The producer ({@link ResumableWatch})
+ * never waits for room. There is a single consumer: a listener, an iterator or a reactive
+ * subscriber. Thread-safe.
  */
 final class WatchBuffer {
-  /** What is not consumed yet, and how long ago the oldest of it was added. */
+  /** The number and size of the unconsumed events, and the age of the oldest unconsumed batch. */
   record Backlog(int events, long bytes, Duration age) {}
 
   private static final class BufferedBatch {
@@ -32,8 +33,8 @@ final class WatchBuffer {
     private final int events; // 0 for a notification, which does not count towards the limits
     private final long bytes;
     private final long addedAt;
-    private final long currentAt; // of the watch before this batch
-    private Revision upTo; // all changes up to here are consumed with this batch
+    private final long currentAt; // all changes up to this time are in earlier batches
+    private Revision upTo; // the consumed revision once this batch is released
 
     BufferedBatch(
         WatchBatch batch, int events, long bytes, long addedAt, long currentAt, Revision upTo) {
@@ -64,8 +65,8 @@ final class WatchBuffer {
   private boolean isTaken; // the consumer is processing the first entry
   private int events;
   private long bytes;
-  private boolean wantsRoom; // notify when half of the buffer is free
-  private boolean wantsAll; // notify when the buffer is empty
+  private boolean wantsRoom; // run roomAvailable when half of the buffer is free
+  private boolean wantsAll; // run roomAvailable when the buffer is empty
 
   // Written under the lock.
   private volatile Revision consumed = Revision.NONE;
@@ -73,12 +74,14 @@ final class WatchBuffer {
   private volatile @Nullable WatchEnd end;
 
   /**
-   * Creates a buffer. It calls both listeners without its lock.
+   * Creates a buffer. It does not hold its lock when it runs {@code batchAvailable} or {@code
+   * roomAvailable}.
    *
-   * @param received returns the time up to which all changes are known to have been offered
-   * @param batchAvailable called when another batch is available
-   * @param roomAvailable called when half of the buffer is free after something did not fit, or
-   *     when all of it is free after a page was offered
+   * @param received returns the latest time for which all earlier changes are known to have been
+   *     offered to the buffer
+   * @param batchAvailable called when a batch has been added
+   * @param roomAvailable called when half of the buffer is free again after changes did not fit, or
+   *     when the buffer is empty after a resync page was offered
    */
   WatchBuffer(
       WatchOptions options,
@@ -110,7 +113,10 @@ final class WatchBuffer {
     }
   }
 
-  /** Returns the time up to which all changes are known to have been consumed. */
+  /**
+   * Returns the latest time for which all earlier changes are known to have been consumed, in
+   * nanoseconds on the connection's clock.
+   */
   long currentAt() {
     lock.lock();
     try {
@@ -121,12 +127,15 @@ final class WatchBuffer {
     }
   }
 
-  /** Returns why no more batches follow; empty if they may. */
+  /** Returns why the watch has ended; empty if it has not. */
   Optional<WatchEnd> end() {
     return Optional.ofNullable(end);
   }
 
-  /** Returns why no more batches follow, once all were consumed; empty after the close. */
+  /**
+   * Returns why the watch has ended, but only once all batches have been consumed. The result is
+   * empty if the buffer has been closed.
+   */
   Optional<WatchEnd> endIfEmpty() {
     lock.lock();
     try {
@@ -137,8 +146,8 @@ final class WatchBuffer {
   }
 
   /**
-   * Adds those of {@code changes} that fit, in whole revisions only, and returns how many. An empty
-   * buffer accepts a revision of any size.
+   * Adds as many complete revisions from the start of {@code changes} as fit, and returns the
+   * number of events that were added. An empty buffer accepts one revision of any size.
    */
   int offer(List<? extends WatchEvent> changes, ResponseHeader header) {
     int taken;
@@ -184,8 +193,8 @@ final class WatchBuffer {
   }
 
   /**
-   * Adds a page of a resync if it fits, and returns whether it did. In both cases the listener is
-   * notified when the buffer is empty.
+   * Adds a resync page if it fits, and returns whether it did. In either case, {@code
+   * roomAvailable} runs the next time that the buffer becomes empty.
    */
   boolean offer(WatchEvent.Resynced part, ResponseHeader header) {
     long size = part.kvs().stream().mapToLong(RangeReader::size).sum();
@@ -212,8 +221,8 @@ final class WatchBuffer {
   }
 
   /**
-   * Adds a notification, which always fits. It replaces a waiting one of the same type, unless
-   * changes were added in between.
+   * Adds a notification, regardless of the buffer's limits. It replaces a queued notification of
+   * the same type, unless changes were added after that notification.
    */
   void offerNotice(WatchEvent notice, ResponseHeader header) {
     lock.lock();
@@ -230,7 +239,7 @@ final class WatchBuffer {
     batchAvailable.run();
   }
 
-  /** Removes a waiting notification of this type, unless changes were added after it. */
+  /** Removes a queued notification of this type, unless changes were added after it. */
   private void removeWaiting(Class<? extends WatchEvent> type) {
     int waiting = isTaken ? entries.size() - 1 : entries.size();
     Iterator<BufferedBatch> newest = entries.descendingIterator();
@@ -254,7 +263,10 @@ final class WatchBuffer {
     changed.signalAll();
   }
 
-  /** Records that all changes up to {@code revision} were added. */
+  /**
+   * Records that all changes up to {@code revision} have been added, so that {@link #consumed}
+   * reaches that revision once the buffered batches have been consumed.
+   */
   void upTo(Revision revision) {
     lock.lock();
     try {
@@ -278,7 +290,7 @@ final class WatchBuffer {
     return one.compareTo(other) < 0 ? other : one;
   }
 
-  /** Marks the end. Batches that were added before can still be taken. */
+  /** Records that the watch has ended. The buffered batches can still be taken. */
   void end(WatchEnd reason) {
     lock.lock();
     try {
@@ -322,8 +334,8 @@ final class WatchBuffer {
   }
 
   /**
-   * Waits for a batch and takes it; null after the timeout, or if the buffer is empty and was
-   * closed or has ended.
+   * Waits for a batch and takes it. Returns null if the timeout expires, if the buffer has been
+   * closed, or if the watch has ended and the buffer is empty.
    */
   @Nullable WatchBatch await(long nanos) throws InterruptedException {
     lock.lockInterruptibly();
@@ -354,7 +366,7 @@ final class WatchBuffer {
       isTaken = false;
       events -= done.events;
       bytes -= done.bytes;
-      consumed = done.upTo; // lower than before if the store was replaced
+      consumed = done.upTo; // can decrease if the store was replaced
       isRoomy =
           wantsAll
               ? entries.isEmpty()

@@ -20,16 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the buffered batches of a watch to its listener, and then its end. Safe for use by
- * multiple threads.
+ * Owns the {@link WatchBuffer} of a watch, and delivers the buffered batches to the watch's
+ * listener, followed by the reason if the watch ends. If the watch has no listener, this class only
+ * signals that there is something to take from the buffer. Thread-safe.
  */
 final class WatchDelivery {
   private static final Logger log = LoggerFactory.getLogger(WatchDelivery.class);
 
   private final @Nullable WatchListener listener; // null for an iterator or a subscription
-  private final @Nullable RevisionListener cache; // the same listener, if it is that of a cache
+  private final @Nullable RevisionListener cache; // the listener, if it belongs to a cache
   private final Calls calls;
-  private final KeyRange keys; // with the prefix of the namespace
+  private final KeyRange keys; // including the namespace prefix
   private final WatchBuffer buffer;
   private final SerialExecutor callbacks;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the application
@@ -70,7 +71,10 @@ final class WatchDelivery {
     return cache != null && cache.keepsTrying();
   }
 
-  /** Records that the revisions up to {@code revision} have nothing more to deliver. */
+  /**
+   * Advances the watch's revision past revisions that contain nothing to deliver. Only a cache is
+   * notified; see {@link RevisionListener}.
+   */
   void skipTo(Revision revision, ResponseHeader header) {
     if (cache != null) {
       buffer.offerNotice(new WatchEvent.Progress(revision), header);
@@ -79,7 +83,10 @@ final class WatchDelivery {
     }
   }
 
-  /** Passes on that an attempt of a watch that keeps trying has failed. */
+  /**
+   * Tells the listener of a cache that an attempt has failed; see {@link
+   * RevisionListener#onFailure}.
+   */
   void failed(EtcdException failure) {
     if (cache != null) {
       callbacks.execute(() -> cache.onFailure(failure));
@@ -90,14 +97,17 @@ final class WatchDelivery {
     return isClosed.get();
   }
 
-  /** Delivers nothing from now on. Returns false if it was closed before. */
+  /**
+   * Stops the delivery, and discards the buffered batches. Returns false if the delivery was
+   * already closed.
+   */
   boolean close() {
     boolean isFirst = isClosed.compareAndSet(false, true);
     buffer.close();
     return isFirst;
   }
 
-  /** Delivers the end after the buffered batches. */
+  /** Reports that the watch has ended, after the buffered batches have been delivered. */
   void end(WatchEnd reason) {
     buffer.end(reason);
     if (listener != null) {
@@ -131,7 +141,7 @@ final class WatchDelivery {
           batch.revision(),
           batch.events().size(),
           e);
-      to.onError(e); // the executor logs what this throws
+      to.onError(e); // if onError throws, the executor logs that exception
     } finally {
       buffer.release();
     }

@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the application holds of a {@link ResumableWatch}. It reads what that publishes, and turns
- * requests into tasks of the {@link WatchManager}.
+ * The implementation of {@link Watch} that the application holds. It is a thread-safe facade for a
+ * {@link ResumableWatch}: it reads the state that the watch publishes, and turns requests such as
+ * {@link #close} into tasks of the {@link WatchManager}.
  */
 public final class WatchHandle implements Watch {
   private final WatchManager manager;
@@ -70,8 +71,9 @@ public final class WatchHandle implements Watch {
   }
 
   /**
-   * Starts the watch. The future completes when a server has created it, within the timeout of a
-   * call. Ending it in any other way closes the watch.
+   * Starts the watch. The returned future completes when a server has created the watch, and fails
+   * if that takes longer than the call timeout. If the caller cancels the future or completes it in
+   * another way, the watch is closed.
    */
   public CompletableFuture<Watch> start() {
     created.onAbandoned(this::close);
@@ -84,7 +86,10 @@ public final class WatchHandle implements Watch {
     manager.tasks().execute(watch::restart);
   }
 
-  /** Sets what runs when a watch without a listener has a new batch or ends. It must not block. */
+  /**
+   * Sets the action that runs when a watch without a listener has a new batch or has ended. The
+   * action must not block.
+   */
   void onAvailable(Runnable action) {
     watch.delivery().onAvailable(action);
   }
@@ -94,7 +99,11 @@ public final class WatchHandle implements Watch {
     return watch.attempts().wasCreated();
   }
 
-  /** Returns why a watch that keeps trying is not created; empty if no attempt has failed. */
+  /**
+   * Returns why the last attempt of a watch that {@linkplain RevisionListener#keepsTrying keeps
+   * trying} has failed. The result is empty if no attempt has failed, or if a server has created
+   * the watch since.
+   */
   public Optional<EtcdException> loadFailure() {
     return watch.attempts().loadFailure();
   }
@@ -133,7 +142,7 @@ public final class WatchHandle implements Watch {
     return onStateChange(listener, executor);
   }
 
-  /** As {@link #onStateChange(Consumer)}, with another executor for the listener. */
+  /** Like {@link #onStateChange(Consumer)}, but calls the listener on the given executor. */
   public Subscription onStateChange(Consumer<WatchState> listener, Executor on) {
     return watch.state().addListener(listener, on);
   }

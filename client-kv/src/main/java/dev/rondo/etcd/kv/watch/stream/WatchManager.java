@@ -24,18 +24,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Distributes all watches of a connection over a few gRPC streams. When a stream ends, its watches
- * move to other streams after a backoff, and each resumes at its next revision. The balancer
- * chooses the endpoint of a stream, but avoids those where streams ended recently.
+ * move to other streams after a backoff, and each watch resumes at its next revision. The balancer
+ * chooses the endpoint for a new stream, and avoids endpoints at which streams have recently ended.
  *
- * <p>All state is confined to a {@link TaskLoop}. Messages from streams are handled on the I/O
- * thread that received them, because handing a small message over to another thread costs as much
- * as handling it.
+ * <p>All state is confined to a {@link TaskLoop}. A message from a stream is handled on the I/O
+ * thread that received it, because handing a small message over to another thread costs as much as
+ * handling it.
  */
 final class WatchManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WatchManager.class);
 
   /**
-   * How a stream ends if a message is too large for this client, for a proxy, or for etcd itself.
+   * The codes with which a stream fails if a message is too large for this client, for a proxy, or
+   * for etcd itself.
    */
   private static final Set<Code> SIZE_FAILURES =
       Set.of(Code.RESPONSE_TOO_LARGE, Code.REQUEST_TOO_LARGE, Code.RESOURCE_EXHAUSTED);
@@ -44,18 +45,24 @@ final class WatchManager implements AutoCloseable {
   private final TaskLoop tasks;
   private volatile boolean isClosed;
 
-  // Accessed only by tasks.
+  // Accessed only by tasks of the TaskLoop.
   private final Set<ResumableWatch> watches = new LinkedHashSet<>();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
-  private final DelayedWatches disconnected; // their streams ended
-  private final DelayedWatches failed; // alone, so they do not delay those of other streams
+  private final DelayedWatches disconnected; // watches whose streams have ended
+
+  /**
+   * Watches that have failed individually. They have a separate backoff, so that they do not delay
+   * the disconnected watches.
+   */
+  private final DelayedWatches failed;
+
   private final OversizedMessageSearch oversizedMessages = new OversizedMessageSearch();
   private final RestoreCheck restoreCheck;
 
-  private final StreamReopener reopener; // a created watch counts as a success
+  private final StreamReopener reopener; // creating a watch counts as a success
   private boolean isStaleLogged;
   private OptionalLong staleLoggedAt = OptionalLong.empty();
-  private boolean isLoginLogged; // since a watch was last created
+  private boolean isLoginLogged; // reset whenever a server creates a watch
 
   WatchManager(Calls calls) {
     this.calls = calls;
@@ -68,8 +75,8 @@ final class WatchManager implements AutoCloseable {
   }
 
   /**
-   * Returns a reader for checks that watches need. It has the default timeout: that of a watch is
-   * for its creation, and may be far too short for a read.
+   * Returns a reader for the checks that watches need. It uses the default call settings, because a
+   * watch's own timeout is meant for its creation and may be far too short for a read.
    */
   static RangeReader reader(Calls calls) {
     return new RangeReader(
@@ -96,7 +103,10 @@ final class WatchManager implements AutoCloseable {
     return calls;
   }
 
-  /** Adds a watch and starts it. Must be called by a task, like the methods below. */
+  /**
+   * Adds a watch and starts it. This method and the following ones must be called from a task of
+   * the {@link TaskLoop}.
+   */
   void add(ResumableWatch watch) {
     if (isClosed) {
       watch.end(new WatchEnd.ConnectionClosed());
@@ -125,23 +135,23 @@ final class WatchManager implements AutoCloseable {
     opened.add(watch);
   }
 
-  /** Assigns a watch whose stream ended to another one after a backoff. */
+  /** Assigns a watch whose stream has ended to another stream, after a backoff. */
   void assignLater(ResumableWatch watch) {
     disconnected.add(watch);
   }
 
-  /** Assigns a watch that failed alone to a stream after a backoff. */
+  /** Assigns a watch that has failed individually to a stream, after a backoff. */
   void retryLater(ResumableWatch watch) {
     failed.add(watch);
   }
 
-  /** Removes a watch from those that wait for a stream. */
+  /** Cancels a pending {@link #assignLater} or {@link #retryLater} for the watch. */
   void cancelAssignment(ResumableWatch watch) {
     disconnected.remove(watch);
     failed.remove(watch);
   }
 
-  /** Removes a watch that is over. */
+  /** Removes a watch that has ended or was closed. */
   void forget(ResumableWatch watch) {
     watches.remove(watch);
     WatchRegistry.of(calls).remove(watch.state());
@@ -163,7 +173,10 @@ final class WatchManager implements AutoCloseable {
     reopener.avoidNone();
   }
 
-  /** Called when a running watch has to wait, because the login of its client is refused. */
+  /**
+   * Logs a warning that running watches have to wait because etcd rejects the client's credentials.
+   * The warning is not repeated until a server has created a watch.
+   */
   void loginRefused(EtcdException failure) {
     if (!isLoginLogged) {
       isLoginLogged = true;
@@ -173,17 +186,18 @@ final class WatchManager implements AutoCloseable {
     }
   }
 
-  /** Makes the next stream avoid the endpoint of this one, until a watch was created. */
+  /** Makes new streams avoid the member of this stream, until a server has created a watch. */
   void avoid(WatchStream stream) {
     stream.member().ifPresent(reopener::avoid);
   }
 
   /**
-   * Moves watches that a member did not create in time to another one, where they share a stream
-   * with no others that they could hold up.
+   * Moves watches that a member has not created in time to another member. There they get a
+   * separate stream, so that they cannot delay other watches.
    *
-   * @param isAlive whether the member sends messages for the other watches of the stream, which
-   *     stay then. Otherwise they move as well, because the stream may be stuck.
+   * @param isAlive whether the member is still sending messages for the other watches on the
+   *     stream. If so, those watches stay. Otherwise they move too, because the stream may be
+   *     stuck.
    */
   void creationsTimedOut(WatchStream stream, List<ResumableWatch> late, boolean isAlive) {
     EtcdException failure =
@@ -197,7 +211,7 @@ final class WatchManager implements AutoCloseable {
     late.forEach(watch -> watch.notCreated(failure));
   }
 
-  /** Moves a watch to a stream of its own after an invalid event. */
+  /** Moves a watch that has received an invalid event to a separate stream. */
   void malformed(WatchStream stream, ResumableWatch watch, EtcdException failure) {
     log.warn(
         "invalid event from {}, moving its watch to another stream: {}",
@@ -208,7 +222,10 @@ final class WatchManager implements AutoCloseable {
     watch.failed(failure);
   }
 
-  /** Ends a stream after an invalid response that may be for any of its watches. */
+  /**
+   * Closes a stream after an invalid response that could belong to any of its watches. All of its
+   * watches move to another stream.
+   */
   void malformed(WatchStream stream, EtcdException failure) {
     log.warn(
         "invalid response from {}, moving its watches to another stream: {}",
@@ -245,16 +262,17 @@ final class WatchManager implements AutoCloseable {
   }
 
   /**
-   * Called when a stream has run for a while without an oversized message. Its watches may share
-   * streams with all others again.
+   * Called when the stream of an isolated group has run for a while without an oversized message.
+   * The group's watches may then share streams with all other watches again.
    */
   void searchEnded(OversizedMessageSearch.Half half) {
     oversizedMessages.clear(half);
   }
 
   /**
-   * Logs one line when the first stream becomes stale, and one when none is any more. On a slow
-   * line that keeps happening, so warnings are five minutes apart.
+   * Logs a warning when the first stream becomes stale, and an INFO line when no stream is stale
+   * any more. On a slow network link that happens repeatedly, so warnings are at least five minutes
+   * apart.
    */
   void staleChanged(WatchStream changed) {
     boolean isAnyStale = streams.stream().anyMatch(WatchStream::isStale);

@@ -11,17 +11,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the watches of one stream follow the balancer to another member. Accessed only by
- * tasks of the {@link WatchManager}.
+ * Decides when the watches of one stream move to another member, after the balancer has advised or
+ * planned a move. Accessed only by tasks of the {@link WatchManager}.
  */
 final class WatchMoves {
-  /** Between the progress requests before a move. etcd sends watches their past every 100 ms. */
+  /**
+   * The interval between the progress requests before a planned move. etcd sends past events to
+   * lagging watches every 100 ms.
+   */
   private static final Duration MOVE_INTERVAL = Duration.ofMillis(200);
 
   private final WatchManager manager;
-  private final Collection<Created> created; // a view, which only the stream changes
+  private final Collection<Created> created; // a live view of the stream's watches
   private final ProgressRequests progress;
-  private @Nullable Runnable plannedMove; // runs once all watches have their progress
+  private @Nullable Runnable plannedMove; // runs once progress has reached all watches
   private @Nullable Timer nextRequest; // null unless a move is planned
 
   WatchMoves(WatchManager manager, Collection<Created> created, ProgressRequests progress) {
@@ -31,17 +34,21 @@ final class WatchMoves {
   }
 
   /**
-   * Runs {@code move} now or in a later task. The watches stay for now in three cases:
+   * Called when the balancer advises a move to a better member. Runs {@code move}, either
+   * immediately or in a later task, except in three cases:
    *
    * <ul>
-   *   <li>One of them is catching up. That is work for its member, and would stall the next one
-   *       too.
-   *   <li>A quiet one is at a revision that was compacted. It would end, or read its whole range
-   *       again. A stall is not worth that, and operators defragment right after they compact.
-   *   <li>A read is refused, for example because the password has changed. So would the watches be.
+   *   <li>A watch is catching up on many past revisions. That work slows its member down, and would
+   *       slow down the next member too.
+   *   <li>The next revision of a quiet watch has been compacted. After a move, that watch would end
+   *       or read its whole range again, which is worse than waiting for a stalled member. This
+   *       case is to be expected, because operators defragment members right after a compaction.
+   *   <li>The read that checks for a compaction fails, for example because the password has
+   *       changed. The new member would reject the watches as well.
    * </ul>
    *
-   * @param isStale whether the member is so late that it is worth reading a range again
+   * @param isStale whether the member has been unresponsive for so long that a move is worthwhile
+   *     even if watches have to read their ranges again
    */
   void advised(boolean isStale, Runnable move) {
     List<ResumableWatch> watches = created.stream().map(Created::watch).toList();
@@ -69,7 +76,12 @@ final class WatchMoves {
                 manager.tasks());
   }
 
-  /** Quiet watches may be at compacted revisions, and only this member can advance them. */
+  /**
+   * Called when the balancer plans a move, for example because the member is about to shut down.
+   * Requests progress first, and runs {@code move} once all watches have received it. The next
+   * revisions of quiet watches may have been compacted, and only the current member can advance
+   * them.
+   */
   void planned(Runnable move) {
     plannedMove = move;
     askBeforeMove();
@@ -81,8 +93,9 @@ final class WatchMoves {
   }
 
   /**
-   * Moves the watches that have all known changes ahead of those that need progress. etcd ignores
-   * progress requests until it has reached the start revision of each watch on the stream.
+   * Moves the watches that already have all known changes to another stream, and then requests
+   * progress again for the remaining watches. The first step is necessary because etcd ignores
+   * progress requests while any watch on the stream has a start revision that etcd has not reached.
    */
   private void releaseCurrentAndAskAgain() {
     List<ResumableWatch> current = watchesPast(manager.calls().history().latest().revision());

@@ -2,12 +2,15 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import java.util.concurrent.Future;
 
-/** Where a {@link ResumableWatch} stands. It is in exactly one phase at a time. */
+/** The internal phase of a {@link ResumableWatch}. A watch is always in exactly one phase. */
 sealed interface WatchPhase {
-  /** Stops what is under way in this phase, because the watch leaves it early. */
+  /**
+   * Cancels the work that is in progress in this phase, because the watch is leaving the phase
+   * early.
+   */
   default void cancel() {}
 
-  /** The watch waits until the manager assigns it to a stream. */
+  /** The watch is waiting for the {@link WatchManager} to assign it to a stream. */
   record Unassigned() implements WatchPhase {}
 
   /** The watch is on a stream. Its placement says whether the server has created it. */
@@ -20,11 +23,14 @@ sealed interface WatchPhase {
 
   /**
    * The watch has left its stream because its buffer is full. Further changes stay on the server,
-   * and do not delay other watches.
+   * so that they do not delay other watches.
    */
   record Parked() implements WatchPhase {}
 
-  /** A server has denied permission, and a read checks whether that is the real reason. */
+  /**
+   * A server has rejected the watch with "permission denied", and a read is checking whether the
+   * true reason is an expired token.
+   */
   record CheckingDenial(Future<?> read) implements WatchPhase {
     @Override
     public void cancel() {
@@ -32,7 +38,7 @@ sealed interface WatchPhase {
     }
   }
 
-  /** The watch delivers the current contents of its range. */
+  /** The watch is reading and delivering the current contents of its range. */
   record Resyncing(Resync resync) implements WatchPhase {
     @Override
     public void cancel() {

@@ -4,25 +4,27 @@ import dev.rondo.etcd.api.Revision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stay of a watch on one {@link WatchStream}. It outlasts that stay, because the server may
- * still respond to the creation. Accessed only by tasks of the {@link WatchManager}.
+ * The assignment of a watch to one {@link WatchStream}. The stream may keep this object after the
+ * watch has left, because the server may still respond to the create request. Accessed only by
+ * tasks of the {@link WatchManager}.
  */
 final class WatchPlacement {
-  /** How far the stay has come. */
+  /** The stage of a placement: {@link Uncreated}, {@link Created} or {@link Left}. */
   sealed interface Stage {
-    /** Returns the watch; null if it has left. */
+    /** Returns the watch, or null if it has left the stream. */
     @Nullable ResumableWatch watch();
   }
 
-  /** The creation is still to be requested, or the server has not responded. */
+  /** The create request has not been sent yet, or the server has not responded to it. */
   record Uncreated(ResumableWatch watch) implements Stage {}
 
   /**
    * The server has created the watch.
    *
-   * @param id the id that the server has assigned
-   * @param at the store's revision at the creation
-   * @param earlierRequests how many progress requests the stream had sent until then
+   * @param id the watch ID that the server has assigned
+   * @param at the store's revision when the watch was created
+   * @param earlierRequests the number of progress requests that had been sent on the stream before
+   *     the watch was created
    */
   record Created(
       WatchPlacement placement,
@@ -33,11 +35,14 @@ final class WatchPlacement {
       RevisionAssembler revisions)
       implements Stage {
     /**
-     * Returns whether a progress notification for the whole stream includes this watch. If it was
-     * created at that revision, the notification may be meant for earlier watches only, unless
-     * there have been more responses than earlier requests.
+     * Returns whether a progress response for the whole stream applies to this watch.
      *
-     * @param responses to the progress requests of the stream, including this one
+     * <p>If the watch was created at the response's revision or later, the response may answer an
+     * earlier request, and so cover only older watches. In that case, the response applies only if
+     * the watch already has all changes up to that revision, or if the stream has received more
+     * responses than {@code earlierRequests}.
+     *
+     * @param responses the number of progress responses on the stream, including this one
      */
     boolean isIncludedInProgress(Revision revision, long responses) {
       return at.compareTo(revision) < 0
@@ -68,7 +73,7 @@ final class WatchPlacement {
     stage = next;
   }
 
-  /** Returns the watch; null if it has left. */
+  /** Returns the watch, or null if it has left the stream. */
   @Nullable ResumableWatch watch() {
     return stage.watch();
   }

@@ -8,14 +8,17 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 
-/** Creates a watch for each subscriber. Immutable. */
+/**
+ * A reactive publisher of watch batches, which creates a separate watch for each subscriber.
+ * Immutable.
+ */
 public final class WatchPublisher implements Flow.Publisher<WatchBatch> {
   private final Calls calls;
   private final Namespace namespace;
   private final KeyRange range;
   private final WatchOptions options;
 
-  /** Creates a publisher, which makes no call until it has a subscriber. */
+  /** Creates a publisher. It sends nothing to etcd until it has a subscriber. */
   public WatchPublisher(Calls calls, Namespace namespace, KeyRange range, WatchOptions options) {
     this.calls = calls;
     this.namespace = namespace;

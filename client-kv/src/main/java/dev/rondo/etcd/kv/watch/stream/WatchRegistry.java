@@ -4,7 +4,10 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
 import dev.rondo.etcd.kv.watch.WatchStatus;
 
-/** The open watches of a connection, for listing them. Safe for use by multiple threads. */
+/**
+ * The open watches of a connection, from which the client lists their {@link WatchStatus}.
+ * Thread-safe.
+ */
 public final class WatchRegistry extends StatusRegistry<PublishedState, WatchStatus> {
 
   private WatchRegistry() {

@@ -26,58 +26,66 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC stream and the watches on it. What is wrong with one watch concerns that watch alone: it
- * moves to another stream, and the others stay. Only a message that could be for any of them ends
- * the stream. Accessed only by tasks of the {@link WatchManager}.
+ * One gRPC watch stream, and the watches that share it.
+ *
+ * <p>A problem with one watch affects only that watch: it moves to another stream, and the other
+ * watches stay. An invalid message closes the whole stream only if it could belong to any of the
+ * watches. Accessed only by tasks of the {@link WatchManager}.
  */
 final class WatchStream implements StreamListener<WatchResponse>, CreationTimers.Owner {
   /**
-   * Low enough that no stream becomes a bottleneck, and high enough that few streams are needed.
+   * The maximum number of watches on one stream. It is low enough that no stream becomes a
+   * bottleneck, and high enough that few streams are needed.
    */
   static final int MAX_WATCHES = 256;
 
-  /** The maximum number of messages that gRPC delivers before the first one is handled. */
+  /** The maximum number of messages that the stream has requested from gRPC but not handled yet. */
   private static final int MAX_PENDING_MESSAGES = 4;
 
   /**
-   * Larger batches come in fragments. etcd's time to split one grows with the square of the events
-   * in a fragment, so this is far more than a batch of small events has.
+   * The maximum message size on a stream that does not ask for fragments. After a larger message,
+   * the watches move to a stream that asks for fragments. The limit is far above the size of a
+   * batch of small events, because the time that etcd needs to split a message grows quadratically
+   * with the number of events in a fragment.
    */
   private static final int MAX_UNFRAGMENTED_BYTES = 128 << 20;
 
   private enum State {
     /** Accepts watches. */
     OPEN,
-    /** Accepts no watches until the server responds to a creation. */
+    /** Accepts no new watches until the server responds to a create request. */
     HELD_UP,
-    /** Keeps its watches, but accepts no more: its token is outdated, or it is about to end. */
+    /**
+     * Keeps its watches but accepts no new ones, because its authentication token is outdated or
+     * the stream is about to end.
+     */
     RETIRED,
-    /** Has ended or was stopped, and ignores what still arrives. */
+    /** Has ended or was stopped, and ignores any messages that still arrive. */
     OVER
   }
 
   private final WatchManager manager;
   private final RpcStream<WatchRequest> rpc;
   private final WatchCreations creations = new WatchCreations();
-  private final Map<Long, Created> created = new HashMap<>(); // by assigned id
+  private final Map<Long, Created> created = new HashMap<>(); // by the server's watch ID
   private final CreationTimers creationTimers;
   private final MemberFixes fixes;
   private final CatchingUp catchingUp;
   private final ProgressRequests progress;
   private final WatchMoves moves;
   private State state = State.OPEN;
-  private int requested; // messages that have not arrived yet
-  private boolean isPaused; // while held messages take up all the room
+  private int requested; // messages requested from gRPC that have not arrived yet
+  private boolean isPaused; // true while held-back messages prevent requesting more
   private int live; // placements that still have a watch
-  private long lowestId = Long.MAX_VALUE; // of all that were assigned
+  private long lowestId = Long.MAX_VALUE; // of all watch IDs that the server has assigned
   private long highestId = Long.MIN_VALUE;
-  private OversizedMessageSearch.@Nullable Half half; // null if others may join
+  private OversizedMessageSearch.@Nullable Half half; // null unless reserved for an isolated group
 
   /**
    * Opens a stream.
    *
-   * @param half the watches that this stream is for, if they are separated from others; null for
-   *     all watches that are not
+   * @param half the isolated group of watches for which this stream is reserved; null for a stream
+   *     that serves watches that are not isolated
    */
   WatchStream(WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable Half half) {
     this.manager = manager;
@@ -94,8 +102,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   /**
-   * Returns whether the stream accepts another watch of this half; null means watches that are not
-   * separated from others.
+   * Returns whether the stream accepts another watch from the given isolated group. Pass null for a
+   * watch that is not isolated.
    */
   boolean hasRoom(OversizedMessageSearch.@Nullable Half of) {
     return state == State.OPEN && of == half && live < MAX_WATCHES;
@@ -106,7 +114,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     return rpc.member();
   }
 
-  /** Returns whether the watches of this stream ask for fragments. That never changes. */
+  /**
+   * Returns whether the watches on this stream ask etcd to split large messages into fragments. The
+   * result never changes.
+   */
   boolean isFragmented() {
     return half != null && half.isFragmented;
   }
@@ -162,7 +173,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Moves the watches that were not requested yet to other streams. */
+  /** Moves the watches whose create requests have not been sent yet to other streams. */
   private void releaseWaiting() {
     List<ResumableWatch> released = detachAll(creations.takeWaiting());
     released.forEach(manager::assign);
@@ -171,7 +182,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Stops accepting watches, because the server refuses the token of this stream. */
+  /**
+   * Stops accepting watches, because the server has rejected this stream's authentication token.
+   */
   void tokenRefused(Code code) {
     rpc.tokenRefused(code);
     if (state != State.OVER) {
@@ -180,7 +193,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Detaches all watches from a stream that is over, and returns them. */
+  /** Detaches all watches from a stream that has ended, and returns them. */
   List<ResumableWatch> abandon() {
     List<WatchPlacement> all = new ArrayList<>();
     created.values().forEach(known -> all.add(known.placement()));
@@ -211,7 +224,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     rpc.send(WatchRequest.newBuilder().setCancelRequest(cancel).build());
   }
 
-  /** Detaches the watches that have not left before, and returns them. */
+  /** Detaches the watches that are still on the stream, and returns them. */
   private List<ResumableWatch> detachAll(List<WatchPlacement> placements) {
     List<ResumableWatch> left = new ArrayList<>();
     for (WatchPlacement placement : placements) {
@@ -223,7 +236,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     return left;
   }
 
-  /** Detaches a watch and returns it; null if it left before. */
+  /** Detaches a watch and returns it, or returns null if the watch has already left the stream. */
   private @Nullable ResumableWatch detach(WatchPlacement placement) {
     ResumableWatch watch = placement.watch();
     if (watch != null) {
@@ -308,7 +321,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     return rpc.isStale();
   }
 
-  /** Handles a message that has just arrived, or was held back. */
+  /** Handles a message that has just arrived, or that {@link CatchingUp} had held back. */
   void receive(WatchResponse response) {
     if (state == State.OVER || catchingUp.holdsBack(response, created.get(response.getWatchId()))) {
       return;
@@ -324,7 +337,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Requests as many messages as there is room for. */
+  /** Requests more messages from gRPC, up to {@link #MAX_PENDING_MESSAGES}. */
   void requestMessages() {
     int room = MAX_PENDING_MESSAGES - requested - catchingUp.excessMessages();
     if (room > 0 && state != State.OVER) {
@@ -350,16 +363,17 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     Created known = created.get(id);
     if (known == null) {
       requireKnown(id);
-      return; // sent before the server received the cancellation
+      return; // for a cancelled watch, sent before the server received the cancellation
     }
     if (response.getEventsCount() > 0) {
       receiveEvents(known, response);
     }
     if (known.placement().hasLeft()) {
-      return; // the events were invalid, or too many for its buffer
+      return; // the events were invalid, or did not fit into the watch's buffer
     }
     if (response.getCanceled()) {
-      // etcd's proxy keeps an ended watch until it is cancelled, and merges others into it.
+      // etcd's gRPC proxy keeps an ended watch until the client cancels it, and may meanwhile merge
+      // other watches into it.
       cancelOnServer(id);
       ended(known.placement(), response);
     } else if (response.getEventsCount() == 0 && !response.getFragment()) {
@@ -421,7 +435,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       cancelOnServer(id); // the watch left before it was created
       return;
     }
-    progress.watchCreated(watch.next()); // first, because it decides what heartbeats show
+    // This comes first, because it affects what the watch heartbeats can prove about the stream.
+    progress.watchCreated(watch.next());
     rpc.setReadableKey(
         new ReadableKey(
             Wire.bytes(watch.range().firstKey().start()), !creations.usesRequestedIds()));
@@ -438,7 +453,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Handles the end of a watch on the server, or the refusal to create it. */
+  /** Handles a response with which the server cancels a watch, or rejects its create request. */
   private void ended(WatchPlacement placement, WatchResponse response) {
     ResumableWatch watch = detach(placement);
     if (watch == null) {
@@ -461,7 +476,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private void endSearch() {
     if (half != null) {
       manager.searchEnded(half);
-      half = half.isFragmented ? half : null; // other watches need no fragments
+      // A stream with fragments stays reserved, because other watches do not need fragments.
+      half = half.isFragmented ? half : null;
     }
   }
 

@@ -13,22 +13,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the buffered batches of a watch to a subscriber, as far as that has requested them. Without
- * demand nothing runs: the buffer fills, and the watch pauses. Safe for use by multiple threads.
+ * Passes the buffered batches of a watch to a reactive subscriber, as far as the subscriber has
+ * requested them. Without demand, nothing runs: the buffer fills up, and the watch then stops
+ * receiving changes. Thread-safe.
  *
- * <p>Rules with numbers are those of the Reactive Streams specification.
+ * <p>Rule numbers refer to the Reactive Streams specification.
  */
 final class WatchSubscription implements Flow.Subscription {
   private final WatchHandle watch;
   private final SerialExecutor signals;
   private final AtomicLong demand = new AtomicLong();
-  private final AtomicBoolean isWoken = new AtomicBoolean(); // a delivery waits for its turn
-  private volatile Flow.@Nullable Subscriber<? super WatchBatch> subscriber; // null once it is over
+  private final AtomicBoolean isWoken = new AtomicBoolean(); // a delivery is already scheduled
+  private volatile Flow.@Nullable Subscriber<? super WatchBatch> subscriber; // null once cancelled
 
   /**
    * Creates a subscription that does nothing until {@link #start}.
    *
-   * @param watch has no listener, and has not started
+   * @param watch a watch that has no listener and has not been started
    */
   WatchSubscription(
       WatchHandle watch, Flow.Subscriber<? super WatchBatch> subscriber, Executor executor) {
@@ -37,7 +38,10 @@ final class WatchSubscription implements Flow.Subscription {
     this.signals = new SerialExecutor(executor, "the subscriber of a watch");
   }
 
-  /** Starts the watch, and returns its creation. The subscriber is told if that fails. */
+  /**
+   * Starts the watch, and returns a future that completes when the watch has been created. If the
+   * creation fails, the subscriber gets the failure in {@code onError}.
+   */
   CompletableFuture<Watch> start() {
     signal(to -> to.onSubscribe(this));
     watch.onAvailable(this::wake);
@@ -58,7 +62,7 @@ final class WatchSubscription implements Flow.Subscription {
       fail(
           new IllegalArgumentException(
               "request must be at least 1 (Reactive Streams rule 3.9), but was " + batches));
-      watch.close(); // ends a delivery that is running
+      watch.close(); // stops a delivery that is in progress
       return;
     }
     demand.updateAndGet(open -> open + Math.min(batches, Long.MAX_VALUE - open));
@@ -100,7 +104,9 @@ final class WatchSubscription implements Flow.Subscription {
         });
   }
 
-  /** Runs {@code step} after the earlier ones, unless the subscription is over by then. */
+  /**
+   * Runs {@code step} after all earlier steps, unless the subscription has been cancelled by then.
+   */
   private void signal(Consumer<Flow.Subscriber<? super WatchBatch>> step) {
     signals.execute(() -> run(step));
   }

@@ -17,11 +17,12 @@ import dev.rondo.etcd.wire.WatchRequest;
 import java.util.Optional;
 
 /**
- * The keys of a watch in their namespace. Creates the requests for them and converts their events,
- * which adds and removes the prefix.
+ * The key range of a watch, together with its namespace. It builds the create request, which adds
+ * the namespace prefix to the keys, and converts events, which removes the prefix.
  *
- * @param names the range without the prefix
- * @param reader has the namespace and the permissions of the watch
+ * @param names the range without the namespace prefix, as the application sees it
+ * @param reader reads with the watch's namespace and permissions
+ * @param slotFilter hides the slots, the helper keys of exactly-once writes
  */
 record WatchedRange(
     Namespace namespace, KeyRange names, RangeReader reader, SlotFilter slotFilter) {
@@ -36,12 +37,12 @@ record WatchedRange(
   }
 
   /**
-   * Returns a request that creates a watch. It enables progress notifications, which keep the
-   * revision of an idle watch recent.
+   * Returns a request that creates a watch. The request always enables progress notifications,
+   * which keep the resume revision of a quiet watch recent.
    *
-   * @param start the first revision to receive; 0 for all changes after the creation
-   * @param id the requested id of the watch
-   * @param isFragmented whether the server is to split large batches
+   * @param start the first revision to receive; 0 for all changes after the watch is created
+   * @param id the watch ID to request
+   * @param isFragmented whether to ask the server to split large messages into fragments
    */
   WatchRequest create(WatchOptions options, long start, long id, boolean isFragmented) {
     KeyRange keys = keys();
@@ -63,17 +64,17 @@ record WatchedRange(
     return WatchRequest.newBuilder().setCreateRequest(request).build();
   }
 
-  /** Returns the range as keys of the whole store. */
+  /** Returns the range including the namespace prefix. */
   KeyRange keys() {
     return namespace.addPrefix(names);
   }
 
-  /** Returns the first key of the range, as a key of the whole store. */
+  /** Returns the first key of the range, including the namespace prefix. */
   KeyRange firstKey() {
     return KeyRange.key(keys().start());
   }
 
-  /** Converts an event. */
+  /** Converts an event from its wire format, and removes the namespace prefix from its keys. */
   static WatchEvent.Change change(Namespace namespace, Event event) {
     if (!event.hasKv()) {
       throw MalformedResponse.exception(OPERATION, "the server sent an event without a key");

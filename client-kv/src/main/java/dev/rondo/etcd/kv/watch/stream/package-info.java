@@ -1,27 +1,28 @@
 /**
- * Multiplexes all watches of a connection on a few gRPC streams, and resumes them when a stream
- * ends. Not for users.
+ * Multiplexes all watches of a connection over a few gRPC streams, and resumes the watches when a
+ * stream ends. This package is internal.
  *
- * <p>Start with {@link dev.rondo.etcd.kv.watch.stream.WatchHandle}, and the state machine behind
- * it, {@code ResumableWatch}. Its keys are a {@code WatchedRange}, and the application sees its
- * {@code PublishedState}.
+ * <p>Start with {@link dev.rondo.etcd.kv.watch.stream.WatchHandle}, which the application holds,
+ * and with {@code ResumableWatch}, the state machine behind it. {@code WatchedRange} holds the keys
+ * of a watch, and {@code PublishedState} holds the state that the application sees.
  *
  * <ul>
- *   <li>Which stream is a watch on? {@code WatchManager} assigns it to a {@code WatchStream}, where
- *       it has a {@code WatchPlacement}.
- *   <li>Why was it not created? {@code WatchAttempts}, and {@code CreationTimers} if the member did
- *       not respond.
- *   <li>What keeps the revision of a quiet watch recent? {@code ProgressRequests}.
- *   <li>Why did it move to another member, or not? {@code WatchMoves}.
- *   <li>Why did it end? {@code ResumableWatch.end} and its callers.
- *   <li>Who empties its {@code WatchBuffer}? {@code WatchDelivery} for a listener, a {@code
- *       BufferedWatchIterator}, or a {@code WatchSubscription}.
- *   <li>How do fragments become revisions? {@code RevisionAssembler}.
- *   <li>Which versions of etcd have which bugs? {@code MemberFixes}; see {@code
+ *   <li>Which stream is a watch on? {@code WatchManager} assigns the watch to a {@code
+ *       WatchStream}, and a {@code WatchPlacement} records that assignment.
+ *   <li>Why was a watch not created? See {@code WatchAttempts}, and {@code CreationTimers} if the
+ *       member did not respond.
+ *   <li>What keeps the resume revision of a quiet watch recent? {@code ProgressRequests}.
+ *   <li>Why did a watch move to another member, or why not? See {@code WatchMoves}.
+ *   <li>Why did a watch end? See {@code ResumableWatch.end} and its callers.
+ *   <li>What takes events out of a {@code WatchBuffer}? {@code WatchDelivery} for a listener,
+ *       {@code BufferedWatchIterator} for an iterator, and {@code WatchSubscription} for a reactive
+ *       subscriber.
+ *   <li>How are fragments joined into revisions? See {@code RevisionAssembler}.
+ *   <li>Which etcd versions have which watch bugs? See {@code MemberFixes} and {@code
  *       docs/guide/etcd-bugs.md}.
  * </ul>
  *
- * <p>See {@code docs/decisions/watch.md}.
+ * <p>{@code docs/decisions/watch.md} gives the reasons for the design.
  */
 @NullMarked
 package dev.rondo.etcd.kv.watch.stream;
