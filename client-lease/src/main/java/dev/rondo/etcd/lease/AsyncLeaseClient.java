@@ -38,14 +38,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of {@link LeaseClient} without blocking. Safe for use by many threads.
+ * The asynchronous form of {@link LeaseClient}: it has the same operations, but returns futures
+ * instead of blocking. Get an instance from {@link LeaseClient#async()}. Thread-safe.
  *
- * <p>Invalid arguments cause an exception immediately; all other failures complete the future.
- * Futures complete on the connection's executor. Cancelling or completing a future, as {@code
- * orTimeout} does, cancels its call, and revokes a lease whose id the caller would not learn.
+ * <pre>{@code
+ * leases.async()
+ *     .grant(Duration.ofSeconds(10))
+ *     .thenCompose(grant ->
+ *         kv.async().put("tickets/17", "valid", put -> put.lease(grant.id())))
+ *     .join();
+ * }</pre>
+ *
+ * <p>A method throws immediately if an argument is invalid, and reports all other failures through
+ * its future. Futures complete on the connection's executor.
+ *
+ * <p>If you cancel a future, or complete it yourself as {@code orTimeout} does, the client cancels
+ * the call. If that call was granting a lease with an ID that the client chose, the client also
+ * revokes the lease, because you would never learn its ID.
  */
 public class AsyncLeaseClient {
+  /**
+   * How long to wait for a cancelled grant to be applied before the lease is revoked a second time.
+   */
   private static final Duration LATE_GRANT = Duration.ofSeconds(1);
+
   private static final String GRANT = "lease grant";
   private static final String REVOKE = "lease revoke";
   private static final String KEEP = "lease keep";
@@ -59,32 +75,38 @@ public class AsyncLeaseClient {
     this.namespace = namespace;
   }
 
-  /** See {@link LeaseClient#with(Consumer)}. */
+  /** Returns a client with changed call settings; see {@link LeaseClient#with(Consumer)}. */
   public AsyncLeaseClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a client over the same connection whose call settings are replaced entirely by {@code
+   * settings}.
+   */
   public AsyncLeaseClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new AsyncLeaseClient(calls.with(settings), namespace);
   }
 
-  /** See {@link LeaseClient#grant(Duration)}. */
+  /** Grants a lease without renewing it; see {@link LeaseClient#grant(Duration)}. */
   public CompletableFuture<LeaseGrant> grant(Duration ttl) {
     requireNonNull(ttl, "ttl");
     return observe(GRANT, steps -> steps.grantNew(ttl));
   }
 
-  /** Starts an operation that observers see as one call; see {@link Calls#observe}. */
+  /**
+   * Starts an operation that may consist of several requests, and reports it to observers as a
+   * single call; see {@link Calls#observe}.
+   */
   private <T> CompletableFuture<T> observe(
       String operation, Function<AsyncLeaseClient, CompletableFuture<T>> start) {
     return calls.observe(operation, steps -> start.apply(new AsyncLeaseClient(steps, namespace)));
   }
 
   private CompletableFuture<LeaseGrant> grantNew(Duration ttl) {
-    // The client chooses the id, because if the server did and its response was lost, a lease with
-    // an unknown id would remain.
+    // The client chooses the ID. If the server chose it and the response was lost, a lease with an
+    // unknown ID would be left behind.
     LeaseId id = LeaseId.of(calls.scheduler().uniqueId());
     SharedDeadline deadline = new SharedDeadline(calls, GRANT);
     CompletableFuture<LeaseGrant> granted = grant(ttl, id);
@@ -97,8 +119,8 @@ public class AsyncLeaseClient {
                 return Operations.chain(
                     GRANT, within(deadline).revoke(id), (none, ignored) -> granted);
               }
-              // Nobody else has this id, so an earlier attempt has granted the lease. That may have
-              // been a proxy's, of which the client knows nothing.
+              // The ID is random, so "lease exists" means that an earlier attempt of this grant was
+              // applied. A proxy may have made that attempt without the client's knowledge.
               return hasCode(failure, Code.LEASE_EXIST) ? renewGranted(id, deadline) : granted;
             });
     whole.onAbandoned(() -> revokeAbandoned(id, ttl));
@@ -106,7 +128,8 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * The revocation may overtake the cancelled grant, so it is repeated once if it finds nothing.
+   * Revokes the lease of a grant that the caller has abandoned. The revocation may overtake the
+   * grant that is still in flight, so it is repeated once if it finds no lease.
    */
   private void revokeAbandoned(LeaseId id, Duration ttl) {
     var unused =
@@ -121,7 +144,7 @@ public class AsyncLeaseClient {
   }
 
   private void revokeAgain(LeaseId id, Duration ttl) {
-    var unused = revokeClosed(id, ttl); // if it fails, the lease expires
+    var unused = revokeClosed(id, ttl); // on failure, the lease expires by itself
   }
 
   private AsyncLeaseClient within(SharedDeadline deadline) {
@@ -129,8 +152,8 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * Renews a lease that was granted by an attempt whose response was lost, to learn its time to
-   * live.
+   * Finds out the TTL of a lease by renewing it. This is needed when an attempt has granted the
+   * lease, but the response to that attempt was lost.
    */
   private CompletableFuture<LeaseGrant> renewGranted(LeaseId id, SharedDeadline deadline) {
     CompletableFuture<LeaseGrant> renewed = within(deadline).keepAliveOnce(id);
@@ -151,7 +174,7 @@ public class AsyncLeaseClient {
         });
   }
 
-  /** See {@link LeaseClient#grant(Duration, LeaseId)}. */
+  /** Grants a lease with the given ID; see {@link LeaseClient#grant(Duration, LeaseId)}. */
   public CompletableFuture<LeaseGrant> grant(Duration ttl, LeaseId id) {
     requireNonNull(ttl, "ttl");
     requireNonNull(id, "id");
@@ -178,7 +201,7 @@ public class AsyncLeaseClient {
         });
   }
 
-  /** See {@link LeaseClient#revoke}. */
+  /** Revokes a lease, which deletes its keys; see {@link LeaseClient#revoke}. */
   public CompletableFuture<Void> revoke(LeaseId id) {
     requireNonNull(id, "id");
     return observe(REVOKE, steps -> steps.sendRevoke(id));
@@ -199,13 +222,15 @@ public class AsyncLeaseClient {
                 : revoked);
   }
 
-  /** See {@link LeaseClient#timeToLive}. */
+  /** Reads the remaining TTL of a lease; see {@link LeaseClient#timeToLive}. */
   public CompletableFuture<Optional<LeaseTimeToLive>> timeToLive(LeaseId id) {
     requireNonNull(id, "id");
     return timeToLive(id, false);
   }
 
-  /** See {@link LeaseClient#timeToLiveWithKeys}. */
+  /**
+   * Reads the remaining TTL and the keys of a lease; see {@link LeaseClient#timeToLiveWithKeys}.
+   */
   public CompletableFuture<Optional<LeaseTimeToLive>> timeToLiveWithKeys(LeaseId id) {
     requireNonNull(id, "id");
     return timeToLive(id, true);
@@ -219,8 +244,9 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * For a lease that does not exist, etcd returns a time to live of -1 and no granted time. If only
-   * the time to live is 0 or less, the lease has expired but is not deleted yet.
+   * Converts a time-to-live response; empty if the lease does not exist. For a missing lease, etcd
+   * returns a remaining TTL of -1 and no granted TTL. A remaining TTL of 0 or less together with a
+   * granted TTL means that the lease has expired, but has not been deleted yet.
    */
   private Optional<LeaseTimeToLive> found(LeaseId id, LeaseTimeToLiveResponse answer) {
     if (answer.getTTL() < 0 && answer.getGrantedTTL() <= 0) {
@@ -239,7 +265,7 @@ public class AsyncLeaseClient {
                 .toList()));
   }
 
-  /** See {@link LeaseClient#list}. */
+  /** Lists the IDs of all leases in the cluster; see {@link LeaseClient#list}. */
   public CompletableFuture<List<LeaseId>> list() {
     return calls.call(
         Rpcs.Lease.LIST,
@@ -247,7 +273,7 @@ public class AsyncLeaseClient {
         answer -> answer.getLeasesList().stream().map(lease -> LeaseId.of(lease.getID())).toList());
   }
 
-  /** See {@link LeaseClient#keepAliveOnce}. */
+  /** Renews a lease once; see {@link LeaseClient#keepAliveOnce}. */
   public CompletableFuture<LeaseGrant> keepAliveOnce(LeaseId id) {
     requireNonNull(id, "id");
     checked(id);
@@ -262,8 +288,8 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * See {@link LeaseClient#keep(Duration)}. To close the handle without blocking, use {@link
-   * KeptLease#closeAsync}.
+   * Grants a lease and keeps renewing it; see {@link LeaseClient#keep(Duration)}. To close the
+   * returned handle without blocking, use {@link KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
     requireNonNull(ttl, "ttl");
@@ -271,8 +297,9 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * Grants a lease, keeps it, and waits until it has time left. See {@link #open} for the
-   * functions.
+   * Grants a lease, starts renewing it, and completes once the lease has enough time left (see
+   * {@link #withTimeLeft}). The parameters {@code revoke} and {@code start} are described at {@link
+   * #open}.
    */
   private <H extends LeaseHandle> CompletableFuture<H> keepNew(
       Duration ttl,
@@ -299,11 +326,12 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * Keeps the lease that a request grants or renews.
+   * Sends a request that grants or renews a lease, and then creates a handle that keeps the lease
+   * alive.
    *
-   * @param revoke is called when the handle is closed
-   * @param start starts the renewals, and returns the result
-   * @param abandon is called with the result if the caller has given up
+   * @param revoke called when the handle is closed
+   * @param start starts the renewals, and returns the result for the caller
+   * @param abandon called with that result if the caller has stopped waiting for it
    */
   private <T> CompletableFuture<T> open(
       Supplier<CompletableFuture<LeaseGrant>> request,
@@ -321,7 +349,7 @@ public class AsyncLeaseClient {
         abandon);
   }
 
-  /** A handle whose renewals have begun, and which its caller does not have yet. */
+  /** A handle whose renewals have started, but which has not been returned to the caller yet. */
   private record Started<H extends LeaseHandle>(H handle, CompletableFuture<Void> confirmation) {
     void abandon() {
       var unused = handle.closeAsync();
@@ -329,8 +357,10 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * A lease counts from its request, so one that has waited for a connection seems about to expire.
-   * It is handed over after its first renewal, or as it is if that fails or takes too long.
+   * Delays the return of a new handle if its grant was slow. The client counts the TTL from the
+   * moment it requested the grant, so after a long wait for a connection the lease looks as if it
+   * were about to expire. The handle is then returned after its first renewal. If that renewal
+   * fails or the deadline passes, the handle is returned anyway.
    */
   private <H extends LeaseHandle> CompletableFuture<H> withTimeLeft(
       Started<H> lease, SharedDeadline deadline) {
@@ -345,7 +375,7 @@ public class AsyncLeaseClient {
     return renewed;
   }
 
-  /** See {@link LeaseClient#keep(LeaseId)}. */
+  /** Keeps renewing an existing lease; see {@link LeaseClient#keep(LeaseId)}. */
   public CompletableFuture<KeptLease> keep(LeaseId id) {
     requireNonNull(id, "id");
     checked(id);
@@ -353,7 +383,7 @@ public class AsyncLeaseClient {
   }
 
   private CompletableFuture<KeptLease> keepExisting(LeaseId id) {
-    if (!calls.settings().isWaitForReady()) { // as only calls do, but not streams
+    if (!calls.settings().isWaitForReady()) { // only a call can fail fast; a stream cannot
       return keepWithoutRevoking(() -> keepAliveOnce(id));
     }
     LeaseRenewer renewer = renewer();
@@ -381,12 +411,17 @@ public class AsyncLeaseClient {
                   }
                 });
     Duration timeout = calls.settings().timeout();
-    renewer.tasks().execute(() -> startDeadline(kept, lease, timeout)); // before the wait can end
+    // Queued before lease.start(), so that the deadline is set before the wait can end.
+    renewer.tasks().execute(() -> startDeadline(kept, lease, timeout));
     lease.start();
     return kept;
   }
 
-  /** The stream may be at a deposed leader, which only a {@link SingleRenewal} finds out. */
+  /**
+   * Double-checks a "lease not found" from the renewal stream, and keeps the lease alive if it does
+   * exist. The stream may be connected to a deposed leader that does not know the lease. Only a
+   * {@link SingleRenewal} detects that case.
+   */
   private void keepIfFoundAfterAll(
       LeaseId id, OperationFuture<KeptLease> kept, Consumer<KeptLease> onFound) {
     CompletableFuture<KeptLease> found = kept.step(keepWithoutRevoking(() -> renew(id)));
@@ -394,7 +429,10 @@ public class AsyncLeaseClient {
     var unusedEnd = found.whenComplete(kept::end);
   }
 
-  /** Giving up would let the lease expire, so the wait goes on while it makes progress. */
+  /**
+   * Starts the timeout for the first renewal of {@code keep(id)}. The timeout is extended for as
+   * long as the queued renewals make progress, because giving up would let the lease expire.
+   */
   private void startDeadline(OperationFuture<?> kept, KeptLeaseHandle lease, Duration wait) {
     kept.startDeadline(
         renewer().tasks(),
@@ -419,13 +457,14 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * Grants a lease under the id of one that was lost, and keeps it. Does not wait for its first
-   * renewal, because the owner has to hear what that brings.
+   * Grants a lost lease again with the same ID, and starts renewing it. Unlike {@link #keepNew},
+   * this does not wait for the first renewal after a slow grant, because the self-healing lease has
+   * to be listening when the result of that renewal arrives.
    */
   CompletableFuture<KeptLease> keepAgain(LeaseId id, Duration ttl) {
     CompletableFuture<KeptLease> granted = keepWithoutRevoking(() -> grant(ttl, id));
-    // If the lease exists, an earlier attempt has granted it, or a copy of this process that has
-    // shared it all along.
+    // If the lease already exists, either an earlier attempt has granted it, or a clone of this
+    // process has, which has been using the same lease all along.
     return Operations.chain(
         KEEP, granted, (lease, failure) -> hasCode(failure, Code.LEASE_EXIST) ? keep(id) : granted);
   }
@@ -441,7 +480,10 @@ public class AsyncLeaseClient {
     return lease;
   }
 
-  /** See {@link LeaseClient#selfHealing}. */
+  /**
+   * Grants a lease that is renewed, and granted again if it is lost; see {@link
+   * LeaseClient#selfHealing}.
+   */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
     requireNonNull(ttl, "ttl");
     return keepNew(ttl, AsyncLeaseClient::revokeNothing, first -> startedHealing(first, ttl));
@@ -457,34 +499,43 @@ public class AsyncLeaseClient {
     return calls.shared(LeaseRenewer.class, () -> new LeaseRenewer(calls));
   }
 
-  /** Replaces the revocation of a lease that must not be revoked when its handle is closed. */
+  /** The close action for a handle that must not revoke its lease. */
   private static CompletableFuture<?> revokeNothing(LeaseGrant grant) {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Revokes the lease of a closed handle. Gives up when the lease has expired by itself. */
+  /**
+   * Revokes the lease of a closed handle. The call's timeout is capped at the TTL, because by then
+   * the lease has expired anyway.
+   */
   CompletableFuture<Void> revokeClosed(LeaseId id, Duration ttl) {
     Duration timeout = calls.settings().timeout();
     return background().with(call -> call.timeout(Durations.min(ttl, timeout))).revoke(id);
   }
 
-  /** Returns a client for calls that handles make in the background. */
+  /** Returns a client for the calls that handles make in the background. */
   private AsyncLeaseClient background() {
     return new AsyncLeaseClient(calls.background(), namespace);
   }
 
-  /** See {@link LeaseClient#namespace(String)}. */
+  /**
+   * Returns a client whose keys are relative to {@code prefix}; see {@link
+   * LeaseClient#namespace(String)}.
+   */
   public AsyncLeaseClient namespace(String prefix) {
     return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
-  /** See {@link LeaseClient#namespace(Bytes)}. */
+  /**
+   * Returns a client whose keys are relative to {@code prefix}; see {@link
+   * LeaseClient#namespace(Bytes)}.
+   */
   public AsyncLeaseClient namespace(Bytes prefix) {
     requireNonNull(prefix, "prefix");
     return new AsyncLeaseClient(calls, namespace.nested(prefix));
   }
 
-  /** Converts the response to a grant or a renewal. */
+  /** Creates a {@link LeaseGrant} from the fields of a grant response or a renewal response. */
   static LeaseGrant toGrant(ResponseHeader header, LeaseId id, long seconds) {
     Duration ttl = Duration.ofSeconds(Math.min(seconds, Ttls.MAX.toSeconds()));
     return new LeaseGrant(Wire.header(header), id, ttl);
@@ -497,7 +548,10 @@ public class AsyncLeaseClient {
     return id.value();
   }
 
-  /** Returns whether a call failed with {@code refusal} although it may have been applied. */
+  /**
+   * Returns whether a call failed with the code {@code refusal} and an unknown outcome, so that it
+   * may have been applied despite the error.
+   */
   private static boolean mayHaveBeenDone(@Nullable Throwable failure, Code refusal) {
     return failure instanceof EtcdException refused
         && refused.code() == refusal

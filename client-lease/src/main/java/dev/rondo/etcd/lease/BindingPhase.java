@@ -5,31 +5,42 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Where a {@link KeyBinding} stands. It is in exactly one phase at a time. */
+/**
+ * The phase of a {@link KeyBinding}: whether the application wants the key to exist, and whether a
+ * caller is waiting for a put or a delete. A binding is in exactly one phase at a time.
+ */
 sealed interface BindingPhase {
-  /** Returns whether a put of the key has succeeded, so that changes by others are looked for. */
+  /**
+   * Returns whether the client watches the key for changes by others. It does so once a put of the
+   * key has succeeded, until the key is unbound.
+   */
   default boolean isWatched() {
     return false;
   }
 
   /**
-   * Ends the wait of this phase's caller, if it has one; with {@code failure} unless that is null.
+   * Completes the future of the caller that is waiting in this phase, if there is one. The future
+   * fails with {@code failure}, or succeeds if {@code failure} is null.
    */
   default void endWait(@Nullable EtcdException failure) {}
 
   /**
-   * A call of {@code bind}.
+   * One call of {@code bind}.
    *
-   * @param valueBefore the value that was confirmed until then; null if there was none
+   * @param valueBefore the value of the last successful bind before this call; null if there was
+   *     none
    */
   record Bind(OperationFuture<Void> caller, @Nullable Bytes valueBefore) {}
 
-  /** The key is to exist. */
+  /** A phase in which the application wants the key to exist. */
   sealed interface Wanted extends BindingPhase {
     /** Returns the value to put. */
     Bytes value();
 
-    /** Returns the last bind, which its caller may abandon even after the wait has ended. */
+    /**
+     * Returns the most recent bind call. It is remembered after it has completed, because its
+     * caller may still abandon it.
+     */
     Bind bind();
 
     /** Returns the value of the last successful bind; null if there was none. */
@@ -41,7 +52,7 @@ sealed interface BindingPhase {
     }
   }
 
-  /** A caller waits until the value is put. */
+  /** A caller of {@code bind} is waiting for the value to be written. */
   record Binding(Bytes value, Bind bind) implements Wanted {
     @Override
     public @Nullable Bytes confirmedValue() {
@@ -54,7 +65,7 @@ sealed interface BindingPhase {
     }
   }
 
-  /** The value was put, and is put again whenever it is missing. */
+  /** The value has been written, and the client writes it again whenever the key is missing. */
   record Bound(Bytes value, Bind bind) implements Wanted {
     @Override
     public Bytes confirmedValue() {
@@ -62,7 +73,7 @@ sealed interface BindingPhase {
     }
   }
 
-  /** A caller waits until the key is deleted. */
+  /** A caller of {@code unbind} is waiting for the key to be deleted. */
   record Unbinding(OperationFuture<Void> caller) implements BindingPhase {
     @Override
     public void endWait(@Nullable EtcdException failure) {
@@ -70,6 +81,6 @@ sealed interface BindingPhase {
     }
   }
 
-  /** The key is not wanted, and nobody waits. A request may still be in flight. */
+  /** The key is not bound, and no caller is waiting. A request may still be in flight. */
   record Unbound() implements BindingPhase {}
 }

@@ -21,19 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for the keys of a {@link RegrantingLease}. All are idempotent, provided that there
- * is only one at a time for each key.
+ * The requests that write, check and delete the bound keys of a {@link RegrantingLease}. All of
+ * them are idempotent, provided that only one request per key is in flight at a time.
  */
 final class BindingRpcs {
   static final String OPERATION = "lease bind";
   static final String UNBIND = "lease unbind";
 
   /**
-   * What a request has left or found.
+   * The state of a key in etcd after a request has written, read or deleted it.
    *
    * @param state {@code PENDING} if the key does not exist, or has an outdated value
-   * @param revision the mod revision of a key that is {@code BOUND}
-   * @param value the value of a key that is {@code BOUND}, if it was read
+   * @param revision the key's mod revision, if the state is {@code BOUND}
+   * @param value the key's value, if the state is {@code BOUND} and the request was a read
    */
   record StoredKey(BoundKey.State state, long revision, @Nullable Bytes value) {
     static final StoredKey MISSING = new StoredKey(BoundKey.State.PENDING, 0, null);
@@ -46,17 +46,20 @@ final class BindingRpcs {
 
   private BindingRpcs() {}
 
-  /** Returns the failure of a bind or an unbind whose outcome is unknown. */
+  /** Returns the exception for a bind or an unbind that has failed with an unknown outcome. */
   static EtcdException failure(Code code, String detail, @Nullable Throwable cause) {
     return EtcdException.of(code, WriteOutcome.UNKNOWN, OPERATION, detail, cause);
   }
 
-  /** Returns the failure of what waits for a lease that was closed. */
+  /**
+   * Returns the exception for an operation that was waiting, or is started, when its lease is
+   * closed.
+   */
   static EtcdException closed() {
     return failure(Code.CLOSED, "the lease was closed", null);
   }
 
-  /** Puts the key, and overwrites what is there. */
+  /** Puts the key with this lease, overwriting any existing value. */
   static CompletableFuture<StoredKey> put(Calls calls, LeaseId id, Bytes key, Bytes value) {
     return calls.call(
         Rpcs.Kv.REPEATABLE_PUT.named(OPERATION),
@@ -72,7 +75,10 @@ final class BindingRpcs {
         .build();
   }
 
-  /** Puts the key unless it exists and does not belong to this lease. */
+  /**
+   * Puts the key only if it is missing or is attached to this lease, so that another owner's key is
+   * not overwritten.
+   */
   static CompletableFuture<StoredKey> restore(Calls calls, LeaseId id, Bytes key, Bytes value) {
     RequestOp put = RequestOp.newBuilder().setRequestPut(put(id, key, value)).build();
     TxnRequest ifAbsent = TxnRequest.newBuilder().addCompare(absent(key)).addSuccess(put).build();
@@ -94,14 +100,15 @@ final class BindingRpcs {
   }
 
   /**
-   * Reads the key through a quorum.
+   * Finds out the state of the key with a linearizable read.
    *
-   * @param known the last known mod revision. An older key was restored from a backup.
+   * @param known the key's last known mod revision. A lower revision means that etcd was restored
+   *     from a backup, and the key then counts as missing.
    */
   static CompletableFuture<StoredKey> check(Calls calls, LeaseId id, Bytes key, long known) {
     return calls.call(
         Rpcs.Kv.GET.named(OPERATION),
-        // With its value, because etcd 3.7 leaves out the lease as well if only keys are requested.
+        // Not a keys-only read, because etcd 3.7 then omits the lease ID along with the value.
         RangeRequest.newBuilder().setKey(Wire.bytes(key)).build(),
         answer ->
             answer.getKvsCount() == 0 ? StoredKey.MISSING : found(answer.getKvs(0), id, known));
@@ -117,7 +124,7 @@ final class BindingRpcs {
             BoundKey.State.BOUND, stored.getModRevision(), Wire.bytes(stored.getValue()));
   }
 
-  /** Deletes the key if it belongs to this lease. */
+  /** Deletes the key if it is attached to this lease. */
   static CompletableFuture<StoredKey> delete(Calls calls, LeaseId id, Bytes key) {
     DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(Wire.bytes(key)).build();
     TxnRequest ifOurs =

@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lease that is renewed until it is closed or lost. Once lost, it stays lost.
+ * A lease that the client keeps alive in the background, until you close this handle or the lease
+ * is lost. A lease is lost when it expires or somebody else revokes it, and it then stays lost. Get
+ * an instance from {@link LeaseClient#keep(Duration)}. Thread-safe.
  *
  * <pre>{@code
  * try (KeptLease lease = leases.keep(Duration.ofSeconds(10))) {
@@ -16,20 +18,27 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>For locks and elections, use {@code CoordinationClient}, which also protects writes from
- * former holders. To do that yourself, compare the create revision of the lock's key in each write.
- * Its lease is not enough, because it may have had the same key before.
+ * <p>If the lease and its keys should come back after a loss, use a {@link SelfHealingLease}
+ * instead.
+ *
+ * <p>For distributed locks and leader elections, use {@code CoordinationClient}, which also
+ * protects your data against writes by a former lock holder. If you build a lock yourself, make
+ * each write conditional on the create revision of the lock key. Checking the key's lease is not
+ * enough, because an earlier acquisition of the lock may have used the same key and the same lease.
  */
 public interface KeptLease extends LeaseHandle {
   /**
-   * Calls {@code listener} once, when the lease has no more than {@code before} left or is lost:
-   * the moment to stop work that only its holder may do.
+   * Calls {@code listener} once, when the lease's remaining time has dropped to {@code before}, or
+   * when the lease is lost. Use this to stop work that only the lease holder may do.
    *
-   * <p>This needs no response from a server, so it works without a connection. The listener runs on
-   * a thread of the client, so a busy executor does not delay it. It is called even if a later
-   * renewal succeeds, but not after this handle was closed.
+   * <p>The remaining time is measured with the client's own clock, so this also works while etcd is
+   * unreachable. The listener runs on one of the client's own threads, so a busy application
+   * executor does not delay it. Once the threshold has been reached, the listener is called even if
+   * a later renewal succeeds. It is not called after this handle has been closed.
    *
-   * @param before how long the work takes to stop; at most a third of the time to live
+   * @param before how long the work takes to stop; between zero and a third of the TTL
+   * @return a subscription that removes the listener when you close it
+   * @throws IllegalArgumentException if {@code before} is out of range
    */
   default Subscription onNearExpiry(Duration before, Runnable listener) {
     throw new UnsupportedOperationException(
@@ -37,43 +46,48 @@ public interface KeptLease extends LeaseHandle {
   }
 
   /**
-   * Calls {@code listener} when a server has reported that the lease is {@link LeaseState#LOST}, or
-   * soon if it has already, but not after this handle was closed.
+   * Calls {@code listener} when etcd reports that the lease no longer exists, which is the state
+   * {@link LeaseState#LOST}. If the lease is already lost, the listener is called shortly after you
+   * register it. It is not called after this handle has been closed.
    *
-   * <p>While no server can be reached, the lease may expire and others may take over its keys
-   * before this is called. Use {@link #onNearExpiry} to stop in time.
+   * <p>While etcd is unreachable, the lease may expire, and other processes may take over its keys,
+   * long before this listener is called. To stop work in time, use {@link #onNearExpiry}.
+   *
+   * @return a subscription that removes the listener when you close it
    */
   default Subscription onLoss(Consumer<LeaseLoss> listener) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement onLoss");
   }
 
   /**
-   * Returns a future that completes when the lease is lost. If this handle is closed before, the
-   * future fails with a {@link java.util.concurrent.CancellationException}. Completing or
-   * cancelling the future does not affect the lease.
+   * Returns a future that completes when etcd reports that the lease is lost. If this handle is
+   * closed first, the future fails with a {@link java.util.concurrent.CancellationException}.
+   * Completing or cancelling the future does not affect the lease.
    */
   CompletableFuture<LeaseLoss> whenLost();
 
   /**
-   * Returns another handle on this lease, so that several parts of an application can use it. The
-   * lease is revoked when the last handle is closed; {@link #release} closes all of them.
+   * Returns another handle for this lease, so that several parts of an application can each use the
+   * lease and close their own handle. The lease is revoked only when the last handle is closed.
+   * Calling {@link #release} on any of the handles closes all of them.
    *
    * @throws IllegalStateException if this handle is closed or the lease is lost
    */
   KeptLease share();
 
   /**
-   * Adds a listener that cannot be removed.
+   * Adds a near-expiry listener that cannot be removed.
    *
-   * @deprecated use {@link #onNearExpiry}, which does the same and returns a subscription
+   * @deprecated use {@link #onNearExpiry}, which also returns a subscription for removing the
+   *     listener
    */
   @Deprecated
   void onExpiring(Duration before, Runnable listener);
 
   /**
-   * Adds a listener that cannot be removed.
+   * Adds a loss listener that cannot be removed.
    *
-   * @deprecated use {@link #onLoss}, which does the same and returns a subscription
+   * @deprecated use {@link #onLoss}, which also returns a subscription for removing the listener
    */
   @Deprecated
   void onLost(Consumer<LeaseLoss> listener);

@@ -15,21 +15,24 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What the application holds of a {@link RenewedLease}. Handles that share a lease each have their
- * own, and the last one that is closed revokes it.
+ * Implements {@link KeptLease} on top of the state machine {@link RenewedLease}. When several
+ * handles share a lease, each handle has its own {@code RenewedLease}, and closing the last handle
+ * revokes the lease.
  */
 final class KeptLeaseHandle implements KeptLease {
   private final LeaseRenewer renewer;
   private final RenewedLease lease;
   private final Supplier<CompletableFuture<?>> revoke;
   private final Executor executor; // calls the listeners
-  private final Set<RenewedLease> open; // of all handles; shared by them, guarded by itself
+  private final Set<RenewedLease> open; // one per open handle; shared, guarded by itself
 
   /**
-   * Creates a handle that does nothing until {@link #start}.
+   * Creates a handle for a lease that has just been granted or renewed. The handle does nothing
+   * until {@link #start} is called.
    *
-   * @param start when the lease was granted or renewed, or a little earlier
-   * @param revoke what closing the last handle does
+   * @param start the time from which the TTL counts: that of the grant or renewal, or a little
+   *     earlier
+   * @param revoke called when the last handle is closed
    * @param executor calls the listeners
    */
   KeptLeaseHandle(
@@ -49,8 +52,8 @@ final class KeptLeaseHandle implements KeptLease {
   }
 
   /**
-   * Creates a handle for a lease that somebody else has granted, and that may not exist. To be used
-   * by others only after its {@link #confirmation}.
+   * Creates a handle for a lease that was granted elsewhere, and that may not exist. The handle
+   * must not be handed out before its {@link #confirmation} has completed.
    */
   static KeptLeaseHandle existing(LeaseRenewer renewer, LeaseId id, Executor executor) {
     KeptLeaseHandle handle =
@@ -58,7 +61,7 @@ final class KeptLeaseHandle implements KeptLease {
             renewer,
             id,
             RenewalState.unconfirmed(renewer.now()),
-            () -> CompletableFuture.completedFuture(null), // its owner revokes it
+            () -> CompletableFuture.completedFuture(null), // only its owner revokes the lease
             executor,
             new LinkedHashSet<>());
     handle.open.add(handle.lease);
@@ -80,7 +83,7 @@ final class KeptLeaseHandle implements KeptLease {
   }
 
   void start() {
-    renewer.registry().add(lease); // at once, so that the caller finds it listed
+    renewer.registry().add(lease); // not in a task, so that keptLeases() lists it immediately
     renewer.tasks().execute(lease::join);
   }
 
@@ -89,12 +92,12 @@ final class KeptLeaseHandle implements KeptLease {
     return lease.confirmation();
   }
 
-  /** See {@link LeaseRenewer#stalledFor}. To be called by a task. */
+  /** See {@link LeaseRenewer#stalledFor}. Must be called on the renewer's task loop. */
   Duration stalledFor() {
     return renewer.stalledFor(lease);
   }
 
-  /** Renews the lease now if no renewal is due yet. */
+  /** Renews the lease now, unless a renewal is already queued or in flight. */
   void renewNow() {
     renewer.tasks().execute(lease::renewUnlessDue);
   }
@@ -200,7 +203,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public void close() {
-    Duration remaining = status().remaining(); // zero after the close
+    Duration remaining = status().remaining(); // read first: the revocation can make it zero
     endOnOwnThread().await(renewer.revocationWait(), remaining);
   }
 
@@ -227,7 +230,10 @@ final class KeptLeaseHandle implements KeptLease {
         revoke);
   }
 
-  /** Closes this handle, or all on the lease. Returns whether none is open any more. */
+  /**
+   * Closes this handle, or all handles of the lease if {@code all} is true. Returns whether this
+   * call has closed the last open handle.
+   */
   private boolean closeByUser(boolean all) {
     List<RenewedLease> leaving;
     boolean isLast;

@@ -4,13 +4,14 @@ import dev.rondo.etcd.api.LeaseId;
 import java.time.Duration;
 
 /**
- * One of the {@linkplain LeaseClient#keptLeases leases that a connection keeps}, at one moment.
+ * A snapshot of one lease that the client keeps alive, as returned by {@link
+ * LeaseClient#keptLeases}.
  *
- * @param id the lease
- * @param state never {@code CLOSED}, and {@code LOST} only for a {@link SelfHealingLease} that is
- *     not granted again yet
- * @param ttl the time to live that the server granted last
- * @param remaining the minimum time until the lease expires, if it is neither renewed nor revoked;
- *     zero if it may have expired
+ * @param id the lease ID
+ * @param state the state of the lease. It is never {@code CLOSED}, and is {@code LOST} only for a
+ *     {@link SelfHealingLease} that has not been granted again yet
+ * @param ttl the TTL from the most recent grant or renewal
+ * @param remaining how long the lease will last at least if it is neither renewed nor revoked; zero
+ *     if it may have expired
  */
 public record KeptLeaseStatus(LeaseId id, LeaseState state, Duration ttl, Duration remaining) {}

@@ -26,12 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that is bound to a {@link RegrantingLease}. Its {@link BindingPhase} says what the
- * application wants, and requests make the store follow. It sends one request at a time, so that
- * none overtakes another. Used by the lease's tasks only, except as a listener.
+ * Keeps one bound key of a {@link RegrantingLease} in the desired state. The {@link BindingPhase}
+ * records what the application wants, and this class sends the requests that bring etcd into that
+ * state. Only one request is in flight at a time, so that requests cannot overtake each other.
+ *
+ * <p>Confined to the lease's task loop, except for the listener methods {@link #onPut} and {@link
+ * #onDoubt}.
  */
 final class KeyBinding implements BoundKeyWatcher.KeyListener {
-  /** Has all keys of the lease. */
+  /** The collection that holds all bindings of the lease. */
   interface Owner {
     RegrantPhase leasePhase();
 
@@ -46,11 +49,11 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   private enum Request {
-    /** Puts the key for the user, whatever its value is. */
+    /** Puts the key for a call of {@code bind}, overwriting any existing value. */
     PUT,
     /** Puts the key again, unless another client has written it. */
     RESTORE,
-    /** Reads the key, which somebody else may have changed. */
+    /** Reads the key to find out whether somebody else has changed it. */
     CHECK,
     DELETE
   }
@@ -58,21 +61,21 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private final Owner owner;
   private final TaskLoop tasks;
   private final BoundKeyWatcher watcher;
-  private final Bytes fullKey; // with the prefix of the namespace
+  private final Bytes fullKey; // including the namespace prefix
   private final Backoff backoff;
   private final ReplacedValues replaced = new ReplacedValues();
 
   private BindingPhase phase = new Unbound();
 
-  // What is known of the key in the store.
+  // What the client knows about the key in etcd.
   private BoundKey status;
   private long revision; // the last known mod revision
   private boolean isInDoubt; // the key may have changed since the last request was sent
 
-  // The requests.
+  // The state of the requests for this key.
   private Calls calls;
   private @Nullable Request inFlight;
-  private @Nullable Request next; // sent when the lease is kept and nothing is in flight
+  private @Nullable Request next; // waits while the lease is lost or a request is in flight
   private @Nullable Timer retry;
 
   KeyBinding(Owner owner, Calls calls, TaskLoop tasks, Bytes key, Bytes fullKey) {
@@ -97,7 +100,10 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     return owner.leasePhase() instanceof RegrantPhase.Kept;
   }
 
-  /** Enters a phase. Returns the previous one, whose wait is still to be ended. */
+  /**
+   * Switches to the phase {@code other}, and returns the previous phase. The calling code is
+   * responsible for calling {@link BindingPhase#endWait} on the returned phase.
+   */
   private BindingPhase moveTo(BindingPhase other) {
     BindingPhase left = phase;
     phase = other;
@@ -117,7 +123,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     return left;
   }
 
-  /** Makes the next requests steps of {@code call}, for as long as that lasts. */
+  /** Reports the following requests to observers as steps of {@code call}, until that call ends. */
   void reportTo(ObservedCall call) {
     calls = calls.stepsOf(call);
   }
@@ -134,12 +140,12 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   void unbind(@Nullable OperationFuture<Void> caller) {
     BindingPhase left = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
-    owner.unbound(status.key()); // first, because the caller may list the keys at once
+    owner.unbound(status.key()); // first, because a woken caller may list the keys immediately
     left.endWait(cancelled("the key was unbound before its put was confirmed"));
     if (isLeaseKept()) {
       request(Request.DELETE);
     } else {
-      unbindWithoutRequest(null); // the server has deleted the key
+      unbindWithoutRequest(null); // the lease is lost, so etcd has deleted the key
     }
   }
 
@@ -156,7 +162,11 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     }
   }
 
-  /** The caller has ended the future of a bind, whose put may have been applied. */
+  /**
+   * Handles a bind whose future the caller has cancelled or completed. The put may already have
+   * been applied, so the key is unbound. If the future was completed rather than cancelled, and an
+   * earlier value was bound, that value is restored instead.
+   */
   void abandoned(OperationFuture<Void> caller) {
     if (!(phase instanceof Wanted wanted) || wanted.bind().caller() != caller) {
       return;
@@ -191,14 +201,15 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   /**
-   * Goes back to the value that was bound before, so that a registration does not end by a bind.
+   * Reverts to the previously bound value, so that a failed update does not remove an existing
+   * registration.
    */
   private void goBack(Bytes before, Bind bind, @Nullable EtcdException failure) {
     moveTo(new Bound(before, bind)).endWait(failure);
     request(Request.RESTORE);
   }
 
-  /** The lease was lost, so the server has deleted the key. */
+  /** Called when the lease has been lost, which means that etcd has deleted the key. */
   void lost() {
     if (isBound()) {
       changeState(BoundKey.State.PENDING);
@@ -207,7 +218,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     }
   }
 
-  /** The lease was granted again. */
+  /** Called when the lease has been granted again. Writes the key again if it is still bound. */
   void restore() {
     backoff.reset();
     if (isBound()) {
@@ -215,7 +226,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     }
   }
 
-  /** The lease was closed. */
+  /** Called when the lease has been closed. Fails a bind or an unbind that is still waiting. */
   void close() {
     moveTo(new Unbound()).endWait(BindingRpcs.closed());
   }
@@ -250,7 +261,10 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     checkIfInDoubt();
   }
 
-  /** A pending key needs no check, because the request that puts it shows its state. */
+  /**
+   * Reads the key if it may have changed. A {@code PENDING} key needs no read, because the upcoming
+   * put reveals its state.
+   */
   private void checkIfInDoubt() {
     if (isInDoubt && isBound() && inFlight == null && status.state() != BoundKey.State.PENDING) {
       request(Request.CHECK);
@@ -303,7 +317,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     } else if (!(phase instanceof Wanted wanted)) {
       moveTo(new Unbound()).endWait(failure instanceof EtcdException known ? known : null);
       owner.forget(this);
-    } else if (sentIn.equals(owner.leasePhase())) { // else restore() follows
+    } else if (sentIn.equals(owner.leasePhase())) { // otherwise the lease was lost; see restore()
       if (stored != null) {
         succeeded(wanted, isOutdated(stored.value()) ? StoredKey.MISSING : stored);
       } else if (request == Request.CHECK) {
@@ -319,7 +333,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     moveTo(new Bound(wanted.value(), wanted.bind())).endWait(null);
     switch (stored.state()) {
       case BOUND -> revision = stored.revision();
-      // after a backoff, because somebody may delete the key each time that it appears
+      // Back off first, because somebody may be deleting the key each time it appears.
       case PENDING -> retry = tasks.after(backoff.next(), this::putAgain);
       case TAKEN -> {}
     }
@@ -335,7 +349,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     setState(BoundKey.State.PENDING, failure);
     retry = tasks.after(backoff.next(), this::putAgain);
     if (mayBeLost) {
-      owner.leasePhase().lease().renewNow(); // which confirms whether it is lost
+      owner.leasePhase().lease().renewNow(); // the response shows whether the lease is lost
     }
   }
 

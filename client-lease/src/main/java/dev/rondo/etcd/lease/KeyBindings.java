@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The keys that are bound to one {@link RegrantingLease}, a {@link KeyBinding} each. Any thread may
- * bind, unbind and list them; all else happens in the lease's tasks.
+ * The keys that are bound to one {@link RegrantingLease}, with one {@link KeyBinding} per key. Any
+ * thread may bind, unbind and list keys, or add a listener. Everything else runs on the lease's
+ * task loop.
  */
 final class KeyBindings implements KeyBinding.Owner {
   private final Calls calls;
@@ -26,7 +27,7 @@ final class KeyBindings implements KeyBinding.Owner {
   private final TaskLoop tasks;
   private final Supplier<RegrantPhase> leasePhase;
   private final LeaseListeners<BoundKey> listeners;
-  private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>(); // used by tasks only
+  private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>(); // task loop only
   private final Map<Bytes, BoundKey> keys = new LinkedHashMap<>(); // guarded by itself
 
   /**
@@ -112,17 +113,17 @@ final class KeyBindings implements KeyBinding.Owner {
     return caller;
   }
 
-  /** The lease was lost. */
+  /** Tells all bindings that the lease has been lost. */
   void lost() {
     bindings.values().forEach(KeyBinding::lost);
   }
 
-  /** The lease was granted again. */
+  /** Tells all bindings that the lease has been granted again, so that they write their keys. */
   void restore() {
     bindings.values().forEach(KeyBinding::restore);
   }
 
-  /** The lease was closed. */
+  /** Tells all bindings that the lease has been closed. */
   void close() {
     bindings.values().forEach(KeyBinding::close);
   }

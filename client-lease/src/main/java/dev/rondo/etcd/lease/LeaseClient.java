@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Grants, renews and revokes leases. Safe for use by many threads.
+ * The blocking client for etcd leases: it grants and revokes leases, and keeps them alive. Get an
+ * instance from {@code etcd.leases()} or {@link #over}. Thread-safe.
  *
- * <p>A lease has a time to live. When it expires or is revoked, the server deletes the keys that
- * were put with it. {@link #keep(Duration)} renews a lease for as long as this process needs it:
+ * <p>A lease makes keys temporary. It has a TTL (time to live), which is how long the lease lasts
+ * without a renewal. When the lease expires or is revoked, etcd deletes the keys that are attached
+ * to it. {@link #keep(Duration)} grants a lease and renews it in the background until you close it:
  *
  * <pre>{@code
  * LeaseClient leases = LeaseClient.over(connection);
@@ -31,15 +33,26 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>A time to live must be between one second and 9,000,000,000 seconds. Etcd counts whole
- * seconds, so fractions are rounded up. An id must not be {@link LeaseId#NONE}. Methods throw an
- * {@link IllegalArgumentException} if these rules are broken, and an {@link EtcdException} if the
- * cluster refuses a request or does not respond.
+ * <p>Choose a method by what you need:
+ *
+ * <ul>
+ *   <li>{@link #keep(Duration)} is for keys that must disappear when this process ends. If the
+ *       lease expires or is revoked, it stays lost.
+ *   <li>{@link #selfHealing} is for keys that must also come back after an outage.
+ *   <li>{@link #keep(LeaseId)} keeps alive a lease that was granted elsewhere.
+ *   <li>{@link #grant(Duration)}, {@link #keepAliveOnce} and {@link #revoke} are for leases that
+ *       you manage yourself.
+ * </ul>
+ *
+ * <p>A TTL must be between 1 s and 9,000,000,000 s. It is rounded up to whole seconds, because etcd
+ * does not support fractions. A lease ID must not be {@link LeaseId#NONE}. Methods throw an {@link
+ * IllegalArgumentException} if an argument breaks these rules, and an {@link EtcdException} if etcd
+ * rejects the request or does not respond in time.
  */
 public class LeaseClient {
   private final Calls calls;
   private final Namespace namespace;
-  private final AsyncLeaseClient direct; // completes on I/O threads: only for Blocking.await
+  private final AsyncLeaseClient direct; // completes on I/O threads; only for Blocking.await
 
   LeaseClient(Calls calls, Namespace namespace) {
     this.calls = calls;
@@ -47,137 +60,171 @@ public class LeaseClient {
     this.direct = new AsyncLeaseClient(calls, namespace);
   }
 
-  /** Returns a client that uses {@code connection} and does not close it. */
+  /**
+   * Returns a lease client that sends its calls over {@code connection}. You remain responsible for
+   * closing the connection.
+   */
   public static LeaseClient over(Connection connection) {
     return new LeaseClient(Calls.over(connection), Namespace.ROOT);
   }
 
-  /** Returns a client over the same connection with other call settings. */
+  /**
+   * Returns a client over the same connection with changed call settings, such as another timeout.
+   * Settings that {@code changes} does not touch keep their current values. This client is not
+   * modified.
+   */
   public LeaseClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a client over the same connection whose call settings are replaced entirely by {@code
+   * settings}. This client is not modified.
+   */
   public LeaseClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new LeaseClient(calls.with(settings), namespace);
   }
 
-  /** Returns a client with the same operations that does not block. */
+  /**
+   * Returns an asynchronous client with the same connection, namespace and call settings. Its
+   * methods return futures instead of blocking.
+   */
   public AsyncLeaseClient async() {
     return new AsyncLeaseClient(calls.async(), namespace);
   }
 
   /**
-   * Grants a lease. The client chooses the id, so that a retry after a lost response does not grant
-   * a second lease. etcd may grant a lease and still fail the call with {@code NO_SPACE}; the
-   * client then revokes it, within the timeout.
+   * Grants a lease. The client does not renew it, so the lease expires after its TTL unless you
+   * renew it yourself. For automatic renewals, use {@link #keep(Duration)}.
    *
-   * @param ttl the time to live; the server may grant more
+   * <p>The client chooses a random lease ID, so that a retry after a lost response cannot grant a
+   * second lease. If etcd is out of space, it may grant the lease and still fail the call with
+   * {@code NO_SPACE}. The client then revokes the lease, within the call's timeout.
+   *
+   * @param ttl the requested TTL; etcd may grant a longer one
    */
   public LeaseGrant grant(Duration ttl) {
     return Blocking.await(direct.grant(ttl));
   }
 
   /**
-   * Grants a lease with the given id.
+   * Grants a lease with an ID that you choose. The client does not renew the lease.
    *
-   * @param id should be positive, because {@linkplain LeaseId old servers forget other leases}. The
-   *     first negative id of a connection is logged as a warning
-   * @throws EtcdException with code {@code LEASE_EXIST} if the id is in use. If the {@linkplain
-   *     EtcdException#outcome() outcome} is {@code UNKNOWN}, an earlier attempt of this call may
-   *     have granted the lease, and its response was lost. With code {@code NO_SPACE} the lease may
-   *     exist as well; it is not revoked, because it may be that of another client
+   * @param ttl the requested TTL; etcd may grant a longer one
+   * @param id the lease ID. It should be positive, because old etcd versions forget a lease with a
+   *     negative ID when a member restarts; see {@link LeaseId}. The client logs a warning for the
+   *     first negative ID on each connection
+   * @throws EtcdException with code {@code LEASE_EXIST} if the ID is already in use. If the
+   *     exception's {@linkplain EtcdException#outcome() outcome} is {@code UNKNOWN}, the existing
+   *     lease may have been granted by an earlier attempt of this call whose response was lost. The
+   *     lease may also exist after a failure with code {@code NO_SPACE}. The client does not revoke
+   *     it, because it may belong to another client
    */
   public LeaseGrant grant(Duration ttl, LeaseId id) {
     return Blocking.await(direct.grant(ttl, id));
   }
 
   /**
-   * Revokes a lease, which deletes its keys.
+   * Revokes a lease, which deletes all keys that are attached to it.
    *
-   * @throws EtcdException with code {@code LEASE_NOT_FOUND} if there is no such lease
+   * @throws EtcdException with code {@code LEASE_NOT_FOUND} if the lease does not exist
    */
   public void revoke(LeaseId id) {
     Blocking.await(direct.revoke(id));
   }
 
-  /** Returns the remaining time of a lease without its keys; empty if there is no such lease. */
+  /**
+   * Returns the remaining TTL of a lease, or an empty optional if the lease does not exist. The
+   * result does not list the lease's keys; use {@link #timeToLiveWithKeys} for that.
+   */
   public Optional<LeaseTimeToLive> timeToLive(LeaseId id) {
     return Blocking.await(direct.timeToLive(id));
   }
 
-  /** Returns the remaining time and the keys of a lease; empty if there is no such lease. */
+  /**
+   * Returns the remaining TTL of a lease and the keys that are attached to it, or an empty optional
+   * if the lease does not exist.
+   */
   public Optional<LeaseTimeToLive> timeToLiveWithKeys(LeaseId id) {
     return Blocking.await(direct.timeToLiveWithKeys(id));
   }
 
-  /** Lists all leases that the responding member knows. That member may be behind the leader. */
+  /**
+   * Returns the IDs of all leases in the cluster, including those of other clients. The list comes
+   * from the responding member's own data, so it may be out of date if that member lags behind the
+   * leader.
+   */
   public List<LeaseId> list() {
     return Blocking.await(direct.list());
   }
 
   /**
-   * Renews a lease once, so that its time to live starts again.
+   * Renews a lease once, which resets its remaining time to the full TTL.
    *
-   * @throws EtcdException with code {@code LEASE_NOT_FOUND} if there is no such lease
+   * @throws EtcdException with code {@code LEASE_NOT_FOUND} if the lease does not exist
    */
   public LeaseGrant keepAliveOnce(LeaseId id) {
     return Blocking.await(direct.keepAliveOnce(id));
   }
 
   /**
-   * Grants a lease and renews it until the returned handle is closed or the lease is lost. Closing
-   * the handle revokes the lease.
+   * Grants a lease and keeps it alive in the background, until you close the returned handle or the
+   * lease is lost (it expires, or somebody else revokes it). Closing the handle revokes the lease.
    *
-   * <p>Renewals are sent within a third of the time to live; earlier if less than 750 ms would
-   * remain until the lease is at risk. All leases of a connection share one stream at the leader.
-   * If the stream breaks, or a response takes longer than another third, the client opens a stream
-   * to another endpoint. So several endpoints are tried before the lease expires.
+   * <p>The client renews the lease within a third of its TTL. It renews a short lease earlier,
+   * aiming to leave 750 ms for the response before the lease becomes {@link LeaseState#AT_RISK}.
+   * All leases of a connection normally share one gRPC stream to the etcd leader. If the stream
+   * breaks, or a response takes longer than another third of the TTL, the client fails over to
+   * another endpoint. It can therefore try several endpoints before the lease expires.
    *
-   * <p>If the grant takes more than half of the time to live, as during an outage, this call also
-   * waits for the first renewal, within its timeout.
+   * <p>If the grant takes more than half of the TTL, for example during an outage, this call also
+   * waits for the first renewal, but no longer than the call's timeout.
    *
-   * <p>If this call is interrupted, or fails with an {@linkplain EtcdException#outcome() outcome}
-   * of {@code UNKNOWN}, the server may have granted a lease. That lease is not renewed, so it
-   * expires.
+   * <p>If this call is interrupted, or fails with the {@linkplain EtcdException#outcome() outcome}
+   * {@code UNKNOWN}, etcd may have granted a lease anyway. Nobody renews that lease, so it lasts no
+   * longer than its TTL.
    *
-   * @param ttl the time to live; the server may grant more
+   * @param ttl the requested TTL; etcd may grant a longer one
    */
   public KeptLease keep(Duration ttl) {
     return Blocking.await(direct.keep(ttl));
   }
 
   /**
-   * Renews an existing lease, now and until the returned handle is closed or the lease is lost.
-   * Closing the handle stops the renewals but does not revoke the lease.
+   * Keeps an existing lease alive, until you close the returned handle or the lease is lost. This
+   * call renews the lease immediately, and returns when etcd has confirmed that renewal. Closing
+   * the handle stops the renewals, but does not revoke the lease.
    *
-   * <p>If this call fails, the lease is not renewed. So with {@code waitForReady}, its timeout
-   * starts again when the first renewal is sent, and with each response to an earlier call of this
-   * method.
+   * <p>If this call fails, the client does not keep renewing the lease. To avoid losing leases when
+   * many of these calls queue up, the call may wait longer than its timeout. With the setting
+   * {@code waitForReady}, which is on by default, the timeout restarts when the first renewal is
+   * sent, and again whenever an earlier call of this method gets its response.
    *
-   * @throws EtcdException with code {@code LEASE_NOT_FOUND} if there is no such lease
+   * @throws EtcdException with code {@code LEASE_NOT_FOUND} if the lease does not exist
    */
   public KeptLease keep(LeaseId id) {
     return Blocking.await(direct.keep(id));
   }
 
   /**
-   * Grants a lease and renews it as {@link #keep(Duration)} does. When the lease is lost, grants it
-   * again under the same id and puts the keys that were bound to it. Retries until the handle is
-   * closed, with a backoff of 20 ms to 1 s.
+   * Grants a lease that comes back after it has expired or been revoked. The client keeps the lease
+   * alive as {@link #keep(Duration)} does. If the lease is lost, the client grants it again with
+   * the same ID, and rewrites the keys that you have added with {@link
+   * SelfHealingLease#bind(String, String) bind}. The client retries this until you close the
+   * handle, with a backoff of 20 ms to 1 s.
    *
-   * @param ttl the time to live; the server may grant more
+   * @param ttl the requested TTL; etcd may grant a longer one
    */
   public SelfHealingLease selfHealing(Duration ttl) {
     return Blocking.await(direct.selfHealing(ttl));
   }
 
   /**
-   * Returns the status of all leases that the connection keeps alive, for monitoring. That includes
-   * those of sessions, locks, elections and groups. A lease is listed once, however many handles it
-   * has, until the last one is closed or the lease is lost for good. Makes no call and does not
-   * block.
+   * Returns the status of every lease that this connection keeps alive, for monitoring. This
+   * includes the leases behind sessions, locks, leader elections and groups. Each lease is listed
+   * once, even if it has several handles. It stays in the list until its last handle is closed or
+   * it is permanently lost. This method sends no request and does not block.
    *
    * @return an immutable snapshot
    */
@@ -185,20 +232,24 @@ public class LeaseClient {
     return LeaseRegistry.of(calls).listDistinct();
   }
 
-  /** Returns a client for the keys under {@code prefix}; see {@link #namespace(Bytes)}. */
+  /**
+   * Returns a client whose keys are relative to {@code prefix}, encoded as UTF-8; see {@link
+   * #namespace(Bytes)}.
+   */
   public LeaseClient namespace(String prefix) {
     return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
-   * Returns a client whose keys are relative to {@code prefix}. This applies to the keys that are
-   * bound to a {@link SelfHealingLease} and to those that {@link #timeToLiveWithKeys} returns,
-   * which leaves out all others. Calling this on a namespace appends the prefix to its own.
+   * Returns a client whose keys are relative to {@code prefix}. The client adds the prefix to the
+   * keys that you bind to a {@link SelfHealingLease}. {@link #timeToLiveWithKeys} returns only the
+   * keys under the prefix, with the prefix removed. If this client already has a namespace, {@code
+   * prefix} is appended to the existing prefix.
    *
-   * <p>Leases do not belong to a namespace: {@link #list} returns all of them, and revoking a lease
-   * deletes its keys in every namespace.
+   * <p>Leases themselves do not belong to a namespace: {@link #list} returns all leases, and
+   * revoking a lease deletes its keys in every namespace.
    *
-   * @param prefix at least one byte; use the same as for the key-value client
+   * @param prefix must not be empty; use the same prefix as for your key-value client
    */
   public LeaseClient namespace(Bytes prefix) {
     requireNonNull(prefix, "prefix");
@@ -206,11 +257,11 @@ public class LeaseClient {
   }
 
   /**
-   * Checks a time to live without a call, so that a wrong setting is refused before the first lease
-   * is needed.
+   * Checks that {@code ttl} is a valid lease TTL, without contacting etcd. Use this to reject an
+   * invalid setting at startup, before the first lease is needed.
    *
-   * @throws IllegalArgumentException unless it is from one second to 2,500,000 hours, the limit of
-   *     etcd
+   * @throws IllegalArgumentException if {@code ttl} is shorter than 1 s, or longer than etcd's
+   *     limit of 2,500,000 hours
    */
   public static void checkTtl(Duration ttl) {
     Ttls.check(ttl);

@@ -7,8 +7,9 @@ import java.time.Duration;
 /**
  * The result of granting or renewing a lease.
  *
- * @param header the header of the response
- * @param id the lease
- * @param ttl the time to live from now on, which may be longer than the requested one
+ * @param header the response header
+ * @param id the lease ID
+ * @param ttl how long the lease lasts without another renewal. etcd may grant a longer TTL than was
+ *     requested
  */
 public record LeaseGrant(ResponseHeader header, LeaseId id, Duration ttl) {}

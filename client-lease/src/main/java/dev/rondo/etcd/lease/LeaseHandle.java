@@ -7,29 +7,43 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lease that this client renews until the handle is closed. Safe for use by many threads.
+ * A handle for a lease that the client keeps alive in the background until you close the handle.
+ * This is the common interface of {@link KeptLease} and {@link SelfHealingLease}. Thread-safe.
  *
- * <p>Remaining time is measured with this client's monotonic clock, from the moment a renewal was
- * sent. The server starts counting later, so a lease that has expired on the server has expired
- * here as well. This assumes that both clocks run at the same speed and that this machine is not
- * suspended.
+ * <p>The client measures the lease's remaining time with its own monotonic clock, from the moment
+ * it sent the last confirmed renewal. etcd starts counting later, when the renewal arrives, so the
+ * lease does not expire in etcd before it has expired in the client. This assumes that both clocks
+ * run at the same speed, and that the client's machine is not suspended.
  *
  * <p>Listeners are called one at a time and in order, on the connection's executor, and may block.
- * Exceptions that they throw are logged.
+ * If a listener throws, the client logs the exception. To remove a listener, close the {@link
+ * Subscription} that you got when you added it.
+ *
+ * <p>Unlike the clients, a handle has no {@code async()} view, because it has only a few blocking
+ * methods. Their asynchronous forms have the suffix {@code Async}, as in {@link #closeAsync}.
  */
 public interface LeaseHandle extends AutoCloseable {
-  /** Returns the id of the lease, for use in puts and comparisons. */
+  /**
+   * Returns the lease ID, which you pass to a put to attach the key to this lease, or use in a
+   * comparison.
+   */
   LeaseId id();
 
-  /** Returns the time to live that the server granted last. */
+  /**
+   * Returns the full TTL (time to live) from the most recent grant or renewal. For the remaining
+   * time, use {@link #status}.
+   */
   Duration ttl();
 
-  /** Returns the current state, the remaining time, and why the last renewal failed, if it did. */
+  /**
+   * Returns the lease's current state, its remaining time, and the error if the last renewal
+   * failed. The result is computed from the client's clock, without contacting etcd.
+   */
   LeaseStatus status();
 
   /**
-   * Returns whether the lease has time left and this handle is open. Check this before work that
-   * only the holder of the lease may do.
+   * Returns whether this handle is open and the lease has time left according to the client's
+   * clock. Check this before each step of work that only the lease holder may do.
    */
   default boolean isAlive() {
     LeaseStatus now = status();
@@ -37,8 +51,9 @@ public interface LeaseHandle extends AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} after each change of state from now on. To miss none, register first and
-   * read {@link #status} afterwards.
+   * Calls {@code listener} after each future change of the lease's {@link LeaseState}. The listener
+   * is not called with the current state. To avoid missing a change, register the listener first,
+   * and then read {@link #status}.
    */
   default Subscription onStateChange(Consumer<LeaseStatus> listener) {
     throw new UnsupportedOperationException(
@@ -46,34 +61,38 @@ public interface LeaseHandle extends AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} soon with the latest grant or renewal that a server has confirmed, and
-   * then with each later one, but not after this handle was closed. If a renewal changes the state,
-   * that change is delivered first.
+   * Calls {@code listener} for each renewal that etcd confirms. Shortly after you register it, the
+   * listener first receives the most recent grant or renewal. It is not called after this handle
+   * has been closed. If a renewal changes the lease's state, the state listeners are called before
+   * this listener.
    */
   default Subscription onRenewal(Consumer<LeaseGrant> listener) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement onRenewal");
   }
 
   /**
-   * Stops renewing the lease without revoking it: it expires after its remaining time, and its keys
-   * with it. Never blocks.
+   * Closes this handle and stops renewing the lease, without revoking it. The lease expires after
+   * its remaining time, and etcd then deletes its keys. Never blocks.
    */
   void release();
 
   /**
-   * Stops renewing the lease and revokes it, which deletes its keys. Waits for the revocation, but
-   * no longer than a call of the client may take or than the lease lives. If the revocation fails,
-   * the lease expires by itself, and nothing is thrown. Closing again has no effect.
+   * Stops renewing the lease and revokes it, which deletes its keys. If the revocation fails, this
+   * method does not throw, and the lease expires by itself. Closing a handle again has no effect.
    *
-   * <p>An earlier interrupt does not shorten the wait. One during the wait ends it within half a
-   * second, but not the revocation. The thread stays interrupted.
+   * <p>This method waits for the revocation, but no longer than the call timeout. It also stops
+   * waiting when the lease's remaining time has run out, but allows at least 0.5 s.
    *
-   * <p>While no endpoint can be reached, this waits for two seconds only, and handles that are
-   * closed right afterwards do not wait again. The revocation continues until its call times out or
-   * the connection is closed.
+   * <p>While no endpoint is reachable, this method waits only 2 s, and other handles that you close
+   * right afterwards do not wait again. The revocation continues in the background until its call
+   * times out or the connection is closed.
    *
-   * <p>A lease that was kept by {@link LeaseClient#keep(LeaseId)} is not revoked, because this
-   * handle did not grant it.
+   * <p>If the thread was interrupted before the call, this method still waits. If the thread is
+   * interrupted during the wait, this method returns within 0.5 s, and the revocation continues in
+   * the background. In both cases the thread's interrupt flag stays set.
+   *
+   * <p>A handle from {@link LeaseClient#keep(LeaseId)} does not revoke its lease, because the
+   * handle did not grant that lease.
    */
   @Override
   default void close() {
@@ -81,18 +100,23 @@ public interface LeaseHandle extends AutoCloseable {
   }
 
   /**
-   * Closes as {@link #close()} does, but waits up to {@code timeout}, even while no endpoint can be
-   * reached. The revocation continues after that.
+   * Closes this handle as {@link #close()} does, but waits up to {@code timeout} for the
+   * revocation, even while no endpoint is reachable. When the wait is over, the revocation
+   * continues in the background.
    */
   void close(Duration timeout);
 
-  /** Closes as {@link #close()} does, without blocking. The future never fails. */
+  /**
+   * Closes this handle as {@link #close()} does, but without blocking. The future completes
+   * normally when the revocation has ended, even if the revocation has failed.
+   */
   CompletableFuture<Void> closeAsync();
 
   /**
-   * Adds a listener that cannot be removed.
+   * Adds a state listener that cannot be removed.
    *
-   * @deprecated use {@link #onStateChange}, which does the same and returns a subscription
+   * @deprecated use {@link #onStateChange}, which also returns a subscription for removing the
+   *     listener
    */
   @Deprecated
   void onChange(Consumer<LeaseStatus> listener);

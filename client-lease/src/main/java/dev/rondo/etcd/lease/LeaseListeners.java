@@ -7,17 +7,17 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The listeners for one kind of event of a lease. */
+/** The listeners for one kind of lease event, such as state changes or renewals. */
 final class LeaseListeners<T> {
   private final Executor tasks;
   private final Executor callbacks;
-  private final List<Registration> registrations = new ArrayList<>(); // used by tasks only
-  private @Nullable T latest; // likewise
+  private final List<Registration> registrations = new ArrayList<>(); // task loop only
+  private @Nullable T latest; // task loop only
 
   /**
-   * Creates an empty list.
+   * Creates an empty list of listeners.
    *
-   * @param tasks runs the tasks of the lease, one at a time
+   * @param tasks the lease's task loop, which runs one task at a time
    * @param callbacks calls the listeners, one at a time
    */
   LeaseListeners(Executor tasks, Executor callbacks) {
@@ -25,14 +25,17 @@ final class LeaseListeners<T> {
     this.callbacks = callbacks;
   }
 
-  /** Adds a listener for the events from now on. */
+  /** Adds a listener that receives only future events. */
   Subscription add(Consumer<T> listener) {
     Registration registration = new Registration(listener);
     tasks.execute(() -> registrations.add(registration));
     return registration;
   }
 
-  /** Adds a listener that first gets the latest event, if there was one. */
+  /**
+   * Adds a listener that receives the most recent event, if there was one, and then all future
+   * events.
+   */
   Subscription addFromLatest(Consumer<T> listener) {
     Registration registration = new Registration(listener);
     tasks.execute(
@@ -45,12 +48,12 @@ final class LeaseListeners<T> {
     return registration;
   }
 
-  /** Returns whether nobody listens. To be called by a task. */
+  /** Returns whether there are no listeners. Must be called on the task loop. */
   boolean isEmpty() {
     return registrations.isEmpty();
   }
 
-  /** Delivers an event to all listeners. To be called by a task. */
+  /** Delivers an event to all listeners. Must be called on the task loop. */
   void deliver(T event) {
     latest = event;
     registrations.forEach(registration -> registration.deliver(event));

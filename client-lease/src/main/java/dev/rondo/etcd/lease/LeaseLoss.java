@@ -3,16 +3,19 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.LeaseId;
 
 /**
- * Reports that a lease is lost: a server has confirmed that it does not exist, so its keys are
- * deleted.
+ * Reports that a lease is lost: etcd has confirmed that the lease no longer exists, so its keys
+ * have been deleted. See {@link KeptLease#onLoss}.
  *
- * @param id the lease
- * @param reason why it was lost
+ * @param id the lease ID
+ * @param reason why the lease was lost
  */
 public record LeaseLoss(LeaseId id, Reason reason) {
-  /** Why a lease was lost. Servers do not report this; it follows from the remaining time. */
+  /**
+   * Why a lease was lost. etcd does not report a reason, so the client infers it from the time that
+   * the lease had left when the loss was reported.
+   */
   public enum Reason {
-    /** The lease had time left, so it was revoked. */
+    /** The lease still had time left, so the client concludes that it was revoked. */
     REVOKED,
     /** The lease had no time left, because no renewal was confirmed in time. */
     EXPIRED

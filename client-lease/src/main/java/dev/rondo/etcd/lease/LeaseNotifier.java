@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Calls the listeners of one {@link KeptLeaseHandle}. Any thread may add a listener; the events
- * come from the renewer's tasks.
+ * Holds and calls the listeners of one {@link KeptLeaseHandle}. Any thread may add a listener.
+ * Events are reported on the renewer's task loop.
  */
 final class LeaseNotifier {
   private static final String LISTENER = "the listener of a lease";
@@ -31,8 +31,8 @@ final class LeaseNotifier {
    * Creates a notifier.
    *
    * @param executor calls the listeners
-   * @param isReleased whether the handle was closed. From then on only changes of the state are
-   *     delivered, and no other events, not even earlier ones.
+   * @param isReleased tells whether the handle has been closed. After that, only state changes are
+   *     delivered. Other events are dropped, even if they happened before the close.
    */
   LeaseNotifier(LeaseRenewer renewer, Executor executor, BooleanSupplier isReleased) {
     this.renewer = renewer;
@@ -50,7 +50,10 @@ final class LeaseNotifier {
     }
   }
 
-  /** Returns whether the application hears of a loss. To be called by a task. */
+  /**
+   * Returns whether the application would learn of a loss, through a listener or through {@code
+   * whenLost()}. Must be called on the task loop.
+   */
   boolean isLossHandled() {
     return isLossAwaited || !stateListeners.isEmpty() || !lossListeners.isEmpty();
   }
@@ -67,7 +70,10 @@ final class LeaseNotifier {
     return lossListeners.addFromLatest(listener);
   }
 
-  /** Adds a listener, which takes effect at the next {@link #timeLeft}. */
+  /**
+   * Adds a near-expiry listener. Its threshold is first checked at the next call of {@link
+   * #timeLeft}.
+   */
   Subscription onNearExpiry(Duration before, Runnable listener) {
     ExpiryListener expiring = new ExpiryListener(before.toNanos(), listener);
     renewer.tasks().execute(() -> expiryListeners.add(expiring));
@@ -97,9 +103,11 @@ final class LeaseNotifier {
   }
 
   /**
-   * Calls the expiry listeners that are due when this much time is left.
+   * Calls and removes the near-expiry listeners whose threshold has been reached, given that the
+   * lease has {@code nanos} left.
    *
-   * @return the time left at which the next one is due; 0 if there is none
+   * @return the remaining time, in nanoseconds, at which the next listener is due; 0 if there is
+   *     none
    */
   long timeLeft(long nanos) {
     long next = 0;
@@ -108,14 +116,14 @@ final class LeaseNotifier {
         next = Math.max(next, expiring.beforeNanos);
       } else {
         expiryListeners.remove(expiring);
-        // Not the application's executor, which may be busy.
+        // Use the client's own threads, because the application's executor may be busy.
         new SerialExecutor(renewer.background(), LISTENER).execute(expiring::call);
       }
     }
     return next;
   }
 
-  /** A listener to call when no more than {@code beforeNanos} are left. */
+  /** A listener that is called when the lease's remaining time drops to {@code beforeNanos}. */
   private final class ExpiryListener implements Subscription {
     private final long beforeNanos;
     private final Runnable listener;

@@ -10,11 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 
-/** The leases that a connection keeps, for listing them. Safe for use by many threads. */
+/**
+ * Tracks the leases that a connection keeps alive, so that {@link LeaseClient#keptLeases} can list
+ * them. Thread-safe.
+ */
 final class LeaseRegistry extends StatusRegistry<LeaseRegistry.Keeper, KeptLeaseStatus> {
-  /** Keeps a lease. A lease may have several keepers. */
+  /**
+   * An object that keeps a lease alive. One lease may have several keepers, for example one for
+   * each handle.
+   */
   interface Keeper {
-    /** Returns the status of the lease; empty if this does not keep it yet, or no longer. */
+    /**
+     * Returns the status of the lease; empty if this keeper has not started keeping it alive, or
+     * has stopped.
+     */
     Optional<KeptLeaseStatus> kept();
   }
 
@@ -29,7 +38,10 @@ final class LeaseRegistry extends StatusRegistry<LeaseRegistry.Keeper, KeptLease
     return calls.shared(LeaseRegistry.class, LeaseRegistry::new);
   }
 
-  /** Returns the status of each lease once. */
+  /**
+   * Returns one status per lease. If a lease has several keepers, the status with the most
+   * remaining time is used.
+   */
   List<KeptLeaseStatus> listDistinct() {
     Map<LeaseId, KeptLeaseStatus> leases = new LinkedHashMap<>();
     list().forEach(lease -> leases.merge(lease.id(), lease, LAST_RENEWED));

@@ -19,12 +19,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews all leases of one connection.
+ * Renews all leases of one connection, and decides which streams each lease uses.
  *
- * <p>They share their streams, except for those that may end or block it: a lease that this user
- * may not renew, or that has expired, which etcd answers only once it has revoked it. These share
- * others until a server has confirmed them. So a lease that cannot be renewed does not take the
- * others with it.
+ * <p>Leases normally share their streams. However, a single lease can disturb a stream in two ways.
+ * If the etcd user may not renew the lease, etcd ends the stream. If the lease has expired, etcd
+ * answers the renewal only after it has revoked the lease, which blocks the renewals behind it. A
+ * suspect lease is therefore <em>separated</em>: it moves to a second set of streams until a server
+ * has answered one of its renewals. That way, a lease that cannot be renewed does not make the
+ * other leases expire.
  *
  * <p>All state is confined to a {@link TaskLoop}.
  */
@@ -34,14 +36,14 @@ final class LeaseRenewer implements AutoCloseable {
   private final OutageWait revocationWait;
   private volatile boolean isClosed;
 
-  // Used by tasks only.
-  private final Map<LeaseId, Set<RenewedLease>> leases = new LinkedHashMap<>(); // all their handles
-  private final Set<LeaseId> separated = new HashSet<>(); // those that may end or block a stream
+  // Confined to the task loop.
+  private final Map<LeaseId, Set<RenewedLease>> leases = new LinkedHashMap<>(); // one per handle
+  private final Set<LeaseId> separated = new HashSet<>(); // may end or block a stream
   private final RenewalStreams sharedStreams;
   private final RenewalStreams separateStreams;
   private @Nullable FirstResponse lastFirstResponse;
 
-  /** When the wait for the first response of a lease began, and when it ended. */
+  /** The start and the end of the wait for the response to a lease's first renewal. */
   private record FirstResponse(long requestedAt, long receivedAt) {}
 
   LeaseRenewer(Calls calls) {
@@ -57,7 +59,10 @@ final class LeaseRenewer implements AutoCloseable {
     calls.history().onReplaced(() -> tasks.execute(this::renewAll));
   }
 
-  /** Finds out at once which leases a restored store still has. */
+  /**
+   * Renews all leases immediately after etcd has been restored from a backup, to find out which of
+   * them still exist.
+   */
   private void renewAll() {
     leases.values().stream().flatMap(Set::stream).toList().forEach(RenewedLease::renewUnlessDue);
   }
@@ -70,7 +75,10 @@ final class LeaseRenewer implements AutoCloseable {
     return tasks;
   }
 
-  /** Returns an executor of the connection itself, whose tasks may block. */
+  /**
+   * Returns an executor that uses the connection's own threads instead of the application's. Its
+   * tasks may block.
+   */
   Executor background() {
     return calls.background().executor();
   }
@@ -93,16 +101,17 @@ final class LeaseRenewer implements AutoCloseable {
   }
 
   /**
-   * Adds up to a tenth to a delay, so that renewals of leases that were granted together spread.
+   * Adds random jitter of up to 10% to a delay, so that leases that were granted together are not
+   * all renewed at the same moment.
    *
-   * @param limit the delay beyond which nothing is added
+   * @param limit the jitter never extends the delay beyond this value
    */
   long spread(long delay, long limit) {
     long room = Math.min(delay / 10, Math.max(0, limit - delay));
     return delay + (long) (room * calls.scheduler().random().nextDouble());
   }
 
-  /** Starts to renew a lease. To be called by a task. */
+  /** Starts renewing a lease. Must be called on the task loop. */
   void add(RenewedLease lease) {
     if (isClosed) {
       lease.closed();
@@ -117,7 +126,7 @@ final class LeaseRenewer implements AutoCloseable {
     lease.begin();
   }
 
-  /** Stops renewing a lease for this handle. To be called by a task. */
+  /** Stops renewing a lease on behalf of one of its handles. Must be called on the task loop. */
   void remove(RenewedLease lease) {
     streams(lease.id()).remove(lease);
     Set<RenewedLease> handles = leases.get(lease.id());
@@ -150,7 +159,7 @@ final class LeaseRenewer implements AutoCloseable {
     streams(lease.id()).send(lease);
   }
 
-  /** Sends another renewal of a lease whose last one was not answered yet. */
+  /** Repeats the renewal of a lease whose previous renewal is still unanswered. */
   void sendAgain(LeaseId id) {
     streams(id).sendAgain(id);
   }
@@ -160,14 +169,18 @@ final class LeaseRenewer implements AutoCloseable {
     streams(lease.id()).timedOut(lease);
   }
 
-  /** Returns the handles on a lease; none if all were removed since the request was sent. */
+  /**
+   * Returns one {@link RenewedLease} for each handle of a lease. The list is empty if all handles
+   * have been removed, for example while a request was in flight.
+   */
   List<RenewedLease> handles(LeaseId id) {
     return List.copyOf(leases.getOrDefault(id, Set.of()));
   }
 
   /**
-   * Renews a lease apart from now on, until a server confirms it. Returns false if it already is,
-   * or if there is no lease to protect from it.
+   * Moves a lease to the separate streams, until a server answers one of its renewals. Returns
+   * false if the lease is already separated or is no longer being renewed, or if the shared streams
+   * have no other lease to protect.
    */
   boolean separate(LeaseId id) {
     if (leases.size() - separated.size() < 2 || !leases.containsKey(id) || !separated.add(id)) {
@@ -209,8 +222,9 @@ final class LeaseRenewer implements AutoCloseable {
   }
 
   /**
-   * Returns for how long a lease without a response has made no progress. It makes progress when
-   * its first renewal is sent, and when an earlier one is answered, because etcd answers in order.
+   * Returns for how long the first renewal of a lease has made no progress. Two events count as
+   * progress: the renewal is sent, or the first renewal of an earlier lease is answered. The second
+   * counts because etcd answers in order, so the queue is moving.
    */
   Duration stalledFor(RenewedLease lease) {
     long requestedAt = lease.known().confirmedAt();
@@ -221,7 +235,10 @@ final class LeaseRenewer implements AutoCloseable {
     return Duration.ofNanos(stalled);
   }
 
-  /** Called when the connection closes. Revokes nothing: the leases expire by themselves. */
+  /**
+   * Stops all renewals when the connection closes. The leases are not revoked, and expire by
+   * themselves.
+   */
   @Override
   public void close() {
     isClosed = true;

@@ -1,26 +1,32 @@
 package dev.rondo.etcd.lease;
 
-/** The state of a lease that this client renews, as far as the client can know. */
+/**
+ * The state of a lease that the client keeps alive, as far as the client knows. See {@link
+ * LeaseHandle#status}.
+ */
 public enum LeaseState {
-  /** The last renewal was confirmed, and more than a third of the time to live remains. */
+  /** The last renewal was confirmed, and more than a third of the TTL remains. */
   ACTIVE,
   /**
-   * Less than a third of the time to live remains, and a renewal that is due is not confirmed. The
-   * lease still exists, but its holder should prepare to lose it.
+   * Less than a third of the TTL remains, because a renewal has not been confirmed in time. The
+   * lease has not expired yet, but its holder should prepare to lose it.
    */
   AT_RISK,
   /**
-   * The lease has expired by this client's clock, but no server has confirmed that. It may still
-   * exist, because a new leader restarts the time to live of every lease, or because the response
-   * to a renewal was lost. Renewals continue until a server responds. Then the state changes to
-   * {@link #ACTIVE} or {@link #LOST}.
+   * The lease has expired according to the client's clock, but etcd has not confirmed that. The
+   * lease may still exist, because a new etcd leader restarts the TTL of every lease, or because
+   * only the response to a renewal was lost. The client keeps sending renewals until etcd responds.
+   * The state then changes to {@link #ACTIVE} or {@link #LOST}.
    */
   EXPIRED_UNCONFIRMED,
   /**
-   * A server has reported that the lease does not exist. This is final, except for a {@link
-   * SelfHealingLease}.
+   * etcd has reported that the lease does not exist. This state is final, except for a {@link
+   * SelfHealingLease}, which the client grants again.
    */
   LOST,
-  /** The handle or the connection was closed, and the lease is no longer renewed. This is final. */
+  /**
+   * The handle or the connection was closed, so the lease is no longer renewed. This state is
+   * final.
+   */
   CLOSED
 }

@@ -9,23 +9,24 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The remaining time of a lease.
+ * The remaining TTL of a lease according to etcd, as returned by {@link LeaseClient#timeToLive}.
  *
- * @param header the header of the response
- * @param id the lease
- * @param remaining the remaining time when the server responded, rounded down to whole seconds;
- *     zero if the lease has expired and is about to be deleted
- * @param granted the time to live after each renewal
- * @param keys the keys of the lease in the client's namespace, if they were requested
+ * @param header the response header
+ * @param id the lease ID
+ * @param remaining the remaining time when the server responded, rounded down to whole seconds. It
+ *     is zero if less than a second is left, or if the lease has expired and is about to be deleted
+ * @param granted the full TTL, to which each renewal resets the remaining time
+ * @param keys the attached keys that are in the client's namespace; empty unless the result comes
+ *     from {@link LeaseClient#timeToLiveWithKeys}
  */
 public record LeaseTimeToLive(
     ResponseHeader header, LeaseId id, Duration remaining, Duration granted, List<Bytes> keys) {
-  /** Copies the keys. */
+  /** Creates a result with an immutable copy of {@code keys}. */
   public LeaseTimeToLive {
     keys = List.copyOf(keys);
   }
 
-  /** Returns all components, with the keys as text. */
+  /** Returns a description of all components, with the keys shown as text. */
   @Override
   public String toString() {
     return "LeaseTimeToLive[header=%s, id=%s, remaining=%s, granted=%s, keys=%s]"

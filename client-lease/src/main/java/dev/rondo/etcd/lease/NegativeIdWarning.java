@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of the first grant with a negative id over a connection. Such a grant is not refused,
- * because it works with all but old versions of etcd.
+ * Logs a warning the first time that a connection grants a lease with a negative ID. The client
+ * does not reject such a grant, because only old etcd versions mishandle negative IDs.
  */
 final class NegativeIdWarning {
   private static final Logger log = LoggerFactory.getLogger(NegativeIdWarning.class);

@@ -13,13 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The revocation of a lease whose handle was closed. It continues when callers stop waiting. If it
- * fails, the lease expires by itself.
+ * The revocation that starts when a lease handle is closed, and the ways to wait for it. The
+ * revocation continues when a caller stops waiting. If it fails, the lease expires by itself.
  */
 final class PendingRevocation {
   private static final Logger log = LoggerFactory.getLogger(PendingRevocation.class);
 
-  /** A new leader may have given more time to a lease that has expired by our clock. */
+  /**
+   * The minimum time that {@code close()} allows for the revocation, even if the lease has expired
+   * according to the client's clock. The lease may still exist, because a new leader restarts its
+   * TTL.
+   */
   private static final Duration SHORTEST_WAIT = Duration.ofMillis(500);
 
   private final Scheduler scheduler;
@@ -33,10 +37,11 @@ final class PendingRevocation {
   }
 
   /**
-   * Closes a handle. Another thread that finds it closed may close the connection next, so the
-   * revocation is announced first.
+   * Closes a handle, and starts the revocation if one is needed. The revocation is registered with
+   * the connection before the handle is closed. Otherwise another thread could see the closed
+   * handle, and close the connection without waiting for the revocation.
    *
-   * @param close returns whether the lease is to be revoked
+   * @param close closes the handle, and returns whether the lease must be revoked
    */
   static PendingRevocation start(
       Scheduler scheduler,
@@ -51,7 +56,8 @@ final class PendingRevocation {
   }
 
   /**
-   * Returns a future that completes on {@code executor}, whether the revocation succeeds or not.
+   * Returns a future that completes normally on {@code executor} when the revocation has ended,
+   * even if it has failed.
    */
   CompletableFuture<Void> whenOver(Executor executor) {
     return call.handleAsync(
@@ -64,13 +70,19 @@ final class PendingRevocation {
         executor);
   }
 
-  /** Waits neither through an outage, nor much longer than the lease lives anyway. */
+  /**
+   * Waits for the revocation, but only briefly during an outage, and not much longer than the
+   * lease's {@code remaining} time, after which the lease expires anyway.
+   */
   void await(OutageWait outage, Duration remaining) {
     new PendingRevocation(scheduler, id, outage.start(call))
         .await(Durations.max(remaining, SHORTEST_WAIT));
   }
 
-  /** Waits for the revocation, but no longer than {@code timeout}. Preserves an interrupt. */
+  /**
+   * Waits for the revocation, but no longer than {@code timeout}. Preserves the thread's interrupt
+   * flag.
+   */
   void await(Duration timeout) {
     scheduler.closeWait().await(call, timeout);
     if (call.isDone()) {

@@ -28,30 +28,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A sequence of kept leases with the same id, and the keys that are bound to them. It moves from
- * one {@link RegrantPhase} to another in its own tasks only, which run one at a time.
+ * Implements {@link SelfHealingLease}. It wraps a {@link KeptLeaseHandle}, and when that lease is
+ * lost, replaces it with a newly granted lease that has the same ID. {@link KeyBindings} then
+ * restores the bound keys. The {@link RegrantPhase} changes only on this object's own task loop.
  */
 final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
   private static final Logger log = LoggerFactory.getLogger(RegrantingLease.class);
 
   private final Calls calls;
   private final AsyncLeaseClient leases;
-  private final Duration ttl; // as requested
+  private final Duration ttl; // as requested, which may be less than granted
   private final TaskLoop tasks;
   private final KeyBindings bindings;
   private final LeaseListeners<LeaseStatus> stateListeners;
   private final LeaseListeners<LeaseGrant> renewalListeners;
-  private final AtomicBoolean isClosed = new AtomicBoolean(); // before a task changes the phase
+  private final AtomicBoolean isClosed = new AtomicBoolean(); // set before the phase changes
 
-  // Written by tasks, read by all.
+  // Written on the task loop, and read by any thread.
   private volatile RegrantPhase phase;
   private volatile long restorations;
 
-  // Used by tasks only.
+  // Confined to the task loop.
   private final Backoff backoff;
-  private boolean followsRenewals; // only once there is a listener, because it wakes the executor
+  // False until there is a renewal listener, because each reported renewal wakes the executor.
+  private boolean followsRenewals;
 
-  /** Creates a handle that does nothing until {@link #start}. */
+  /** Creates a handle that does nothing until {@link #start} is called. */
   RegrantingLease(
       Calls calls,
       Namespace namespace,
@@ -85,7 +87,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   private void follow(KeptLease kept) {
     kept.onStateChange(status -> tasks.execute(() -> changed(kept, status)));
-    // Unlike a change of the state, a loss is reported even if it has happened before.
+    // Also listen for the loss, because onStateChange misses a loss that has already happened.
     kept.onLoss(loss -> tasks.execute(() -> changed(kept, kept.status())));
   }
 
@@ -138,7 +140,10 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     calls.scheduler().afterOrAtClose(backoff.next(), () -> tasks.execute(this::backoffEnded));
   }
 
-  /** A lease that is lost learns of the close of its connection in no other way. */
+  /**
+   * Retries the grant after a backoff. Also checks whether the connection has been closed, because
+   * nothing else notifies a lost lease of that.
+   */
   private void backoffEnded() {
     if (calls.scheduler().isClosed()) {
       end();
@@ -285,7 +290,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public void close() {
-    Duration remaining = status().remaining(); // zero after the close
+    Duration remaining = status().remaining(); // read first: the revocation can make it zero
     revocationOnOwnThread().await(leases.renewer().revocationWait(), remaining);
   }
 
@@ -309,7 +314,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
         calls.scheduler(), id(), this::closeByUser, () -> leases.revokeClosed(id(), ttl()));
   }
 
-  /** Stops renewing the lease. Returns whether it was renewed before. */
+  /** Stops renewing the lease. Returns false if the handle was already closed. */
   private boolean closeByUser() {
     boolean isFirst = isClosed.compareAndSet(false, true);
     if (isFirst) {

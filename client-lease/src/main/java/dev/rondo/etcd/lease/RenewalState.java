@@ -5,21 +5,26 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about a lease. Times are those of the renewer's clock.
+ * An immutable snapshot of what the client knows about a lease. All times are in nanoseconds on the
+ * renewer's clock.
  *
  * @param grant the latest grant or renewal; null until a server has confirmed the lease
- * @param expiry when it expires
- * @param reason why the last renewal failed
+ * @param expiry when the lease expires
+ * @param reason why the last renewal failed; null if it did not fail
  */
 record RenewalState(
     LeaseState state, @Nullable LeaseGrant grant, long expiry, @Nullable EtcdException reason) {
   /**
-   * The time to live of an existing lease until a server tells it. So the first members are waited
-   * for no longer than a second.
+   * The TTL that is assumed for an existing lease until a server reports the real TTL. The response
+   * timeout starts at a third of the TTL, so the client waits only 1 s for each of the first
+   * members that it tries.
    */
   private static final Duration ASSUMED_TTL = Duration.ofSeconds(3);
 
-  /** Longer than the 7 s after which etcd gives up a request itself. */
+  /**
+   * The upper limit of the response timeout while the TTL is unknown. It is longer than 7 s, after
+   * which etcd itself times out a request.
+   */
   private static final Duration MAX_FIRST_TIMEOUT = Duration.ofSeconds(8);
 
   /** Returns the state of a lease that no server has confirmed yet. */
@@ -39,14 +44,17 @@ record RenewalState(
     return new RenewalState(state, grant, expiry, failure);
   }
 
-  /** Returns this state after a grant or renewal that was sent at {@code sentAt}. */
+  /**
+   * Returns a copy that is updated with a confirmed grant or renewal, whose request was sent at
+   * {@code sentAt}.
+   */
   RenewalState renewed(long sentAt, LeaseGrant renewal) {
     return new RenewalState(state, renewal, sentAt + renewal.ttl().toNanos(), null);
   }
 
   /**
-   * Returns when the last confirmed renewal was sent, or the lease was granted. Before either,
-   * returns when the wait for the first response began.
+   * Returns when the last confirmed grant or renewal was sent. If the lease has not been confirmed
+   * yet, returns when the wait for the first response began.
    */
   long confirmedAt() {
     return expiry - ttl().toNanos();
@@ -65,7 +73,10 @@ record RenewalState(
     return state == LeaseState.LOST ? Duration.ZERO : Duration.ofNanos(Math.max(0, expiry - now));
   }
 
-  /** Returns the state by the clock. {@link #state} follows it with a timer, which may be late. */
+  /**
+   * Computes the state from the clock. The stored {@link #state} may be outdated, because it is
+   * updated by a timer that can fire late.
+   */
   LeaseState stateAt(long now) {
     if (isOver()) {
       return state;
@@ -77,18 +88,19 @@ record RenewalState(
     return left > atRisk() ? LeaseState.ACTIVE : LeaseState.AT_RISK;
   }
 
-  /** Returns the remaining time at which the lease is at risk. */
+  /** Returns the remaining time at which the lease becomes {@code AT_RISK}. */
   long atRisk() {
     return ttl().toNanos() / 3;
   }
 
   /**
-   * Returns how long a response may take before the stream counts as unresponsive: a third of the
-   * time to live at first, then half of the remaining time, so that several members are tried
-   * before the lease expires.
+   * Returns how long to wait for the response to a renewal before the stream counts as
+   * unresponsive. The timeout is a third of the TTL at first. As the lease runs out, it shrinks to
+   * half of the remaining time, so that several members can be tried before the lease expires.
    *
-   * <p>While the time to live is unknown, the timeout is as long as the wait so far, so that a
-   * server or a process that is only slow does not get all renewals again each second.
+   * <p>While the TTL is unknown, the timeout grows to match the time already spent waiting.
+   * Otherwise, if the server or this process is merely slow, all renewals would be resent every
+   * second.
    */
   Duration responseTimeout(long now) {
     long third = ttl().toNanos() / 3;

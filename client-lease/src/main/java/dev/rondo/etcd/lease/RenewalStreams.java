@@ -24,38 +24,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews leases at one member after another, and returns to the leader after a {@link LeaderTrial}.
+ * Sends the renewals of a group of leases to one member, and fails over to another member when
+ * necessary. If the renewals end up at a follower, they move back to the leader after a successful
+ * {@link LeaderTrial}.
  *
- * <p>When a stream ends, for whatever reason, another one is opened, and requests without a
- * response are sent again. The same happens when no response comes in time, but then the old stream
- * stays open for a while: its responses may only be late, and still count.
+ * <p>When a stream ends for any reason, this class opens a new stream and resends the unanswered
+ * renewals. It does the same when a response is overdue, but then keeps the old stream open for a
+ * while, because a late response still counts as a successful renewal.
  *
- * <p>Etcd processes the requests of a stream in order. So if it ends a stream with a refusal, or
- * does not respond, that may be because of the first request without a response. See {@link
+ * <p>etcd processes the requests of a stream in order. So if etcd ends a stream with an error, or
+ * stops responding, the oldest unanswered renewal is the likely cause. See {@link
  * LeaseRenewer#separate}.
  */
 final class RenewalStreams implements RenewalStream.RenewalListener {
   private static final Logger log = LoggerFactory.getLogger(RenewalStreams.class);
 
-  /** How many streams stay open for late responses. */
+  /** The maximum number of timed-out streams that are kept open for late responses. */
   private static final int MAX_LEFT = 2;
 
   private final LeaseRenewer renewer;
   private final Calls calls;
-  private final StreamReopener reopener; // a response counts as a success
+  private final StreamReopener reopener; // each response resets its backoff
   private final LeaderTrial trial;
-  private final Set<RenewedLease> due = new LinkedHashSet<>(); // to be renewed, but not sent yet
-  private final Deque<RenewalStream> left = new ArrayDeque<>(); // for late responses
+  private final Set<RenewedLease> due = new LinkedHashSet<>(); // waiting to be sent
+  private final Deque<RenewalStream> left = new ArrayDeque<>(); // kept open for late responses
 
   /**
-   * How many leases may have renewals in flight. After a refusal it is one, so that the next
-   * refusal is certainly for that one, and doubles with each response.
+   * The maximum number of leases that may have renewals in flight. When a server rejects a renewal,
+   * the limit drops to one, so that the next rejection identifies its lease with certainty. The
+   * limit then doubles with each response.
    */
   private int window = Integer.MAX_VALUE;
 
   private @Nullable ParallelStreams current;
 
-  /** Creates an owner of streams that opens none before {@link #start}. */
+  /** Creates an instance that opens no stream until {@link #start} is called. */
   RenewalStreams(LeaseRenewer renewer, Calls calls, StreamReopener reopener) {
     this.renewer = renewer;
     this.calls = calls;
@@ -63,14 +66,17 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     this.trial = new LeaderTrial(calls, this::newStream);
   }
 
-  /** Opens a stream, unless there is one or it is about to be opened. */
+  /** Opens a stream, unless one is already open or is scheduled to open after a backoff. */
   void start() {
     if (current == null && !reopener.isWaiting()) {
       open();
     }
   }
 
-  /** Keeps a stream that was opened meanwhile, as happens when a lease is separated. */
+  /**
+   * Opens a stream if there is none, and sends the renewals that are due. A stream may already have
+   * been opened in the meantime, for example when a lease was separated.
+   */
   private void open() {
     if (current == null) {
       use(newStream(calls.avoiding(reopener.avoided())));
@@ -103,21 +109,21 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     }
   }
 
-  /** Sends another renewal of a lease whose last one was not answered yet. */
+  /** Repeats the renewal of a lease whose previous renewal is still unanswered. */
   void sendAgain(LeaseId id) {
     if (current != null) {
       current.awaiting(id).filter(RenewalStream::isReady).ifPresent(stream -> stream.send(id));
     }
   }
 
-  /** Does not send this renewal any more. Returns whether it was due. */
+  /** Removes the lease's renewal from the send queue. Returns whether it was queued. */
   boolean remove(RenewedLease lease) {
     return due.remove(lease);
   }
 
   /**
-   * Sends while a stream is ready. A request that the stream buffers would be recorded with a wrong
-   * time.
+   * Sends queued renewals for as long as a stream is ready. Nothing is sent to a stream that is not
+   * ready, because the stream would buffer the request, and the recorded send time would be wrong.
    */
   @Override
   public void flush() {
@@ -131,7 +137,9 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
         }
         free.get().send(next.id());
       } else if (next.isRepeated()) {
-        sendAgain(next.id()); // a repetition that just missed a proxy's answer is too old
+        // The renewal in flight may be a repetition that just missed a proxy's answer. It is too
+        // old to stand in for this renewal, because the TTL counts from the send time.
+        sendAgain(next.id());
       }
       due.remove(next);
       next.sent();
@@ -144,7 +152,8 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
         current == null ? null : current.awaiting(lease.id()).orElse(current.first());
     if (silent == null || silent.member().isEmpty()) {
       // No endpoint is connected, so another stream would not help.
-      if (lease.isConfirmed()) { // else nobody can read the reason, which is costly to describe
+      // Describing the reason is costly, and nobody can read it before the lease is confirmed.
+      if (lease.isConfirmed()) {
         lease.unconfirmed(
             calls
                 .outage(Rpcs.Lease.KEEP_ALIVE.operation(), lease.responseTimeout())
@@ -152,7 +161,8 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       }
       lease.awaitResponse();
     } else if (!silent.isUnanswered(lease.id()) && !due.contains(lease)) {
-      // It was sent before the lease moved between the shared and the separate streams.
+      // The renewal was sent before the lease moved between the shared and the separate streams, so
+      // this stream is not to blame.
       lease.renew();
     } else if (silent.hasSkipped(lease.id()) && renewer.separate(lease.id())) {
       log.debug(
@@ -162,7 +172,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
           lease.id());
       lease.renew();
     } else if (silent.hasAnsweredSince(lease.waitingSince())) {
-      lease.awaitResponse(); // it will come to this one
+      lease.awaitResponse(); // the server is still working through its queue
     } else {
       log.debug("no response from {}: renewing leases over another stream", silent.where());
       EtcdException failure =
@@ -202,7 +212,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     flush();
   }
 
-  /** Waits for no late responses for this lease any more. */
+  /**
+   * Stops waiting for late responses for this lease, and cancels the timed-out streams that have
+   * nothing else to wait for.
+   */
   void forgetLate(LeaseId id) {
     for (RenewalStream old : List.copyOf(left)) {
       if (old.forget(id)) {
@@ -241,7 +254,8 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     log.debug("the stream that renews leases ended at {}; reopening it", over.where(), failure);
     if (failure != null && calls.isFinal(failure)) {
       leave(over, failure);
-      // ends the wait of callers; leases that were confirmed before are tried until they expire
+      // Fail the callers that are waiting for a first renewal. The client keeps retrying the leases
+      // that have already been confirmed.
       List.copyOf(due).forEach(lease -> lease.confirmation().completeExceptionally(failure));
       openLater();
       return;
@@ -255,7 +269,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     endedByLease(current, over, first, failure);
   }
 
-  /** Handles a stream that a server has ended, probably because of its {@code first} renewal. */
+  /**
+   * Handles a stream that the server has ended, probably because of the lease {@code first}, which
+   * has the oldest unanswered renewal.
+   */
   private void endedByLease(
       ParallelStreams streams, RenewalStream over, LeaseId first, EtcdException failure) {
     if (failure.code() == Code.PERMISSION_DENIED
@@ -269,15 +286,15 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     leave(over, null);
     boolean canGoOn = refused(first, over.inFlight() == 1, failure);
     if (canGoOn && failure.code() == Code.PERMISSION_DENIED) {
-      open(); // immediately, because there may be many such leases, and each ends a stream
+      open(); // no backoff: there may be many such leases, and each one ends a stream
     } else {
       openLater();
     }
   }
 
   /**
-   * Returns whether a server may have ended a stream because of a single lease, for example because
-   * this user may not write all of its keys.
+   * Returns whether a single lease may have caused the server to end a stream with this code, for
+   * example because the etcd user may not write all keys of that lease.
    */
   private static boolean mayConcernOneLease(Code code) {
     return switch (code.category()) {
@@ -287,11 +304,12 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   }
 
   /**
-   * Handles a refusal by which the server has ended a stream.
+   * Handles a rejected renewal that has made the server end a stream.
    *
-   * @param id the lease that it is probably for
-   * @param isCertain whether no other renewal was in flight
-   * @return whether the other leases can go on immediately
+   * @param id the lease that probably caused the rejection
+   * @param isCertain whether that lease is certainly the cause, because no other renewal was in
+   *     flight
+   * @return whether the renewals of the other leases can resume immediately
    */
   private boolean refused(LeaseId id, boolean isCertain, EtcdException failure) {
     window = 1;
@@ -299,7 +317,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       return true;
     }
     List<RenewedLease> handles = renewer.handles(id);
-    if (!renewer.isSeparate(id)) { // there are no other leases
+    if (!renewer.isSeparate(id)) { // there are no other leases to protect
       handles.forEach(lease -> lease.unconfirmed(failure));
       return false;
     }
@@ -319,7 +337,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
         null);
   }
 
-  /** Leaves the member of a stream that has failed, and cancels the other streams there. */
+  /**
+   * Fails over from the member of a failed stream: avoids that member for the next stream, and
+   * cancels the other streams to it.
+   */
   private void leave(RenewalStream failed, @Nullable EtcdException failure) {
     trial.cancel();
     failed.member().ifPresent(reopener::avoid);
@@ -331,7 +352,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     }
   }
 
-  /** Stops using the current streams, and returns them. The timeouts of renewals start anew. */
+  /**
+   * Stops using the current streams, and returns them. Their unanswered renewals are queued again,
+   * and the response timeouts of all queued renewals restart.
+   */
   private List<RenewalStream> vacate() {
     List<RenewalStream> old = streams();
     current = null;
@@ -340,7 +364,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     return old;
   }
 
-  /** Makes the renewals in flight due again, after unsent ones. */
+  /**
+   * Queues the unanswered renewals of a stream again, behind the renewals that have not been sent
+   * yet.
+   */
   private void takeBack(RenewalStream old) {
     for (LeaseId id : old.unanswered()) {
       if (renewer.streams(id) == this) {
@@ -349,7 +376,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     }
   }
 
-  /** Closes all streams. {@link #start} opens another one. */
+  /** Closes all streams. A later call of {@link #start} opens a new stream. */
   void end(String reason) {
     reopener.cancel();
     trial.cancel();

@@ -5,16 +5,16 @@ import dev.rondo.etcd.lease.pace.RenewalPace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the renewals of a {@link RenewedLease} when they are due, and notices when a response is
- * late. Used by the renewer's tasks only.
+ * The timer of one {@link RenewedLease}: it triggers each renewal when it is due, and detects an
+ * overdue response. Confined to the renewer's task loop.
  */
 final class RenewalTimer {
   private final LeaseRenewer renewer;
   private final RenewedLease lease;
   private final RenewalPace pace = new RenewalPace();
-  private boolean isDue; // a renewal is to be sent or confirmed
-  private long waitingSince; // for that
-  private @Nullable Timer timer; // until it is due, or its response is late
+  private boolean isDue; // a renewal is queued or in flight
+  private long waitingSince; // when the response timeout last started
+  private @Nullable Timer timer; // for the next renewal, or for the response timeout
 
   RenewalTimer(LeaseRenewer renewer, RenewedLease lease) {
     this.renewer = renewer;
@@ -30,7 +30,7 @@ final class RenewalTimer {
     return waitingSince;
   }
 
-  /** Returns whether renewals are sent again until they are answered. */
+  /** Returns whether an unanswered renewal is repeated; see {@link RenewalPace#isRepeated}. */
   boolean isRepeated() {
     return lease.isConfirmed() && pace.isRepeated(ttl());
   }
@@ -39,14 +39,17 @@ final class RenewalTimer {
     return lease.ttl().toNanos();
   }
 
-  /** A server has answered the renewal that was sent at {@code sentAt}. */
+  /** Records the latency of the response to the renewal that was sent at {@code sentAt}. */
   void answered(String endpoint, long sentAt) {
     if (isDue) {
       pace.answered(endpoint, renewer.now() - sentAt, ttl());
     }
   }
 
-  /** Schedules the renewal after the last one that was confirmed. */
+  /**
+   * Schedules the next renewal, given that the last confirmed renewal was sent at {@code
+   * confirmedAt}.
+   */
   void schedule(long confirmedAt) {
     isDue = false;
     long passed = renewer.now() - confirmedAt;
@@ -64,7 +67,10 @@ final class RenewalTimer {
     renewer.send(lease);
   }
 
-  /** Sends a renewal later, because the server has refused the last one. */
+  /**
+   * Schedules another renewal after one response timeout, because the last renewal was rejected or
+   * its confirmation cannot be trusted.
+   */
   void renewLater() {
     set(lease.responseTimeout().toNanos(), this::renew);
   }

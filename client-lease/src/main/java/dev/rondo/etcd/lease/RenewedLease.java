@@ -15,13 +15,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of a lease that the {@link LeaseRenewer} renews for one {@link
- * KeptLeaseHandle}. It moves from one {@link RenewalState} to another in the renewer's tasks only:
+ * KeptLeaseHandle}. Its {@link RenewalState} changes only on the renewer's task loop:
  *
  * <ul>
- *   <li>between {@code ACTIVE}, {@code AT_RISK} and {@code EXPIRED_UNCONFIRMED} by the time that is
- *       left,
- *   <li>to {@code LOST} when a server says that there is no such lease,
- *   <li>to {@code CLOSED} with the handle or the connection.
+ *   <li>between {@code ACTIVE}, {@code AT_RISK} and {@code EXPIRED_UNCONFIRMED}, depending on the
+ *       remaining time,
+ *   <li>to {@code LOST} when a server reports that the lease does not exist,
+ *   <li>to {@code CLOSED} when the handle or the connection is closed.
  * </ul>
  */
 final class RenewedLease implements LeaseRegistry.Keeper {
@@ -33,14 +33,15 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   private final RenewalTimer renewal;
 
   /**
-   * Completes with a grant that leaves half of the time to live, or else with the first renewal.
-   * Fails if the lease does not exist.
+   * Completes immediately if at least half of the TTL is left after the grant, and otherwise when
+   * the first renewal is confirmed. Fails if the lease does not exist, its renewal is rejected, or
+   * the handle is closed.
    */
   private final CompletableFuture<Void> confirmation = new CompletableFuture<>();
 
-  private volatile boolean isReleased; // by the handle, before a task changes the state
+  private volatile boolean isReleased; // set by the handle, before the state changes
   private volatile RenewalState renewalState;
-  private @Nullable Timer nextCheck; // of the remaining time
+  private @Nullable Timer nextCheck; // runs checkTime()
   private @Nullable Long firstSentAt;
 
   RenewedLease(LeaseRenewer renewer, LeaseId id, RenewalState known, Executor executor) {
@@ -98,12 +99,15 @@ final class RenewedLease implements LeaseRegistry.Keeper {
         : Optional.of(new KeptLeaseStatus(id, now.state(), ttl(), now.remaining()));
   }
 
-  /** Makes the lease count as closed at once. The task {@link #leave} must follow. */
+  /**
+   * Makes the lease report {@code CLOSED} immediately. The caller must then run {@link #leave} on
+   * the task loop.
+   */
   void release() {
     isReleased = true;
   }
 
-  /** Starts the renewals. To be called by a task, like the methods below. */
+  /** Starts the renewals. This method and all methods below must be called on the task loop. */
   void join() {
     if (isReleased) {
       renewer.registry().remove(this);
@@ -138,7 +142,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     renewal.renew();
   }
 
-  /** Renews the lease now if no renewal is due yet. */
+  /** Renews the lease now, unless a renewal is already queued or in flight. */
   void renewUnlessDue() {
     if (!renewal.isDue() && !renewalState.isOver()) {
       renewal.renew();
@@ -150,12 +154,15 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     return renewalState.isConfirmed();
   }
 
-  /** Returns whether no server has confirmed that the lease has time left. */
+  /**
+   * Returns whether the lease has never been confirmed, or has expired according to the client's
+   * clock.
+   */
   boolean mayHaveExpired() {
     return !isConfirmed() || renewalState.remaining(renewer.now()).isZero();
   }
 
-  /** A renewal is on its way. */
+  /** Called when a renewal has been sent. Restarts the response timeout. */
   void sent() {
     if (firstSentAt == null) {
       firstSentAt = renewer.now();
@@ -163,7 +170,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     awaitResponse();
   }
 
-  /** Returns when the first renewal was sent; null if none was. */
+  /** Returns when the first renewal was sent; null if no renewal has been sent yet. */
   @Nullable Long firstSentAt() {
     return firstSentAt;
   }
@@ -173,7 +180,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     renewal.awaitResponse();
   }
 
-  /** Returns whether renewals are sent again until they are answered. */
+  /** Returns whether an unanswered renewal is repeated; see {@link RenewalTimer#isRepeated}. */
   boolean isRepeated() {
     return renewal.isRepeated();
   }
@@ -189,8 +196,9 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
-   * Returns whether a response is older than the last one that counted. A renewal that is due is
-   * then sent, because it may have waited for that response.
+   * Returns whether a response must be ignored, because its request was sent before the last
+   * confirmed grant or renewal. In that case, a renewal that is due is sent now, because it may
+   * have been held back to wait for the ignored response.
    */
   private boolean dropIfOutdated(long sentAt) {
     boolean isOutdated = isConfirmed() && sentAt - renewalState.confirmedAt() < 0;
@@ -201,8 +209,8 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
-   * The lease was renewed by the request that was sent at {@code sentAt}. A response that was late
-   * changes nothing if a later renewal was confirmed before.
+   * Handles the confirmation of the renewal that was sent at {@code sentAt}. The confirmation is
+   * ignored if a more recent renewal has already been confirmed.
    */
   void renewed(LeaseGrant grant, long sentAt, String endpoint) {
     if (dropIfOutdated(sentAt)) {
@@ -216,8 +224,9 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
-   * A member that may be a deposed leader has confirmed a renewal. The lease is certain to last
-   * only from {@code countsFrom} on, and is renewed again soon.
+   * Handles a confirmation from a member that may be a deposed leader. The TTL can safely be
+   * counted only from {@code countsFrom}, which is earlier than the renewal's send time. The client
+   * renews the lease again soon.
    */
   void renewedInDoubt(LeaseGrant grant, long countsFrom, String endpoint) {
     if (renewalState.isOver()) {
@@ -237,9 +246,10 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
-   * The server at {@code endpoint} has reported that there is no such lease.
+   * Handles a report from the server at {@code endpoint} that the lease does not exist.
    *
-   * @return false if that was before the lease was granted again under the same id
+   * @return false if the report is outdated and was ignored, because the lease has since been
+   *     granted again with the same ID
    */
   boolean lost(String endpoint, long sentAt) {
     if (dropIfOutdated(sentAt)) {
@@ -270,7 +280,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     renewer.calls().reportUnhandledEnd("lease", Code.LEASE_NOT_FOUND, warning);
   }
 
-  /** An attempt to renew the lease has failed. The renewer retries. */
+  /** Records why an attempt to renew the lease has failed. The renewer retries. */
   void unconfirmed(EtcdException reason) {
     EtcdException last = renewalState.reason();
     boolean isNews = last == null || last.code() != reason.code();
@@ -284,14 +294,17 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     renewalState = renewalState.because(reason);
   }
 
-  /** A server has refused to renew this lease. Tries again later, because that may change. */
+  /**
+   * Handles a renewal that the server has rejected. Retries later, because the cause, such as a
+   * missing permission, may go away.
+   */
   void refused(EtcdException reason) {
     unconfirmed(reason);
     confirmation.completeExceptionally(reason);
     renewal.renewLater();
   }
 
-  /** The handle or the connection was closed. */
+  /** Called when the handle or the connection has been closed. */
   void closed() {
     renewer.registry().remove(this);
     if (!renewalState.isOver()) {
@@ -304,8 +317,8 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
-   * Updates the state and calls expiry listeners, both by the remaining time, and schedules the
-   * next check.
+   * Checks the remaining time: updates the state, calls the near-expiry listeners that are due, and
+   * schedules the next check.
    */
   void checkTime() {
     Timer.stop(nextCheck);
@@ -318,7 +331,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     long atRisk = now.atRisk();
     setState(now.stateAt(time), time);
     long next = Math.max(left > atRisk ? atRisk : 0, notifier.timeLeft(left));
-    if (left > 0) { // else the next renewal restarts the checks
+    if (left > 0) { // otherwise the next confirmed renewal restarts the checks
       nextCheck = renewer.tasks().after(left - next, this::checkTime);
     }
   }

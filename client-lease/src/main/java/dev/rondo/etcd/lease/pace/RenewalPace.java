@@ -3,23 +3,30 @@ package dev.rondo.etcd.lease.pace;
 import java.time.Duration;
 
 /**
- * Decides when the renewals of a lease are sent, by how fast the server answers.
+ * Decides when to send the renewals of one lease, based on how quickly the server answers them. All
+ * times are in nanoseconds.
  *
- * <p>Etcd answers at once. Its gRPC proxy answers when its own client renews the lease the next
- * time, which may take a third of the time to live and half a second more. A renewal that arrives a
- * moment later waits for the time after that. So a server that answers late gets the next renewal
- * early.
+ * <p>etcd answers a renewal immediately. {@code etcd grpc-proxy} answers only when it next renews
+ * the lease itself, which can take a third of the TTL plus 0.5 s. A renewal that just misses the
+ * proxy's own renewal has to wait for the following one. So if a server answers late, the client
+ * sends the next renewal early.
  */
 public final class RenewalPace {
-  /** How long a response may take at least before the lease is at risk. */
+  /**
+   * The minimum time that the schedule aims to leave for a response before the lease becomes {@code
+   * AT_RISK}.
+   */
   private static final long TIME_TO_ANSWER = Duration.ofMillis(750).toNanos();
 
-  /** Leases up to this time to live are at risk through a proxy that answers each renewal once. */
+  /**
+   * The longest TTL for which unanswered renewals are repeated. Behind a proxy, a lease with a TTL
+   * this short would become {@code AT_RISK} if each renewal were sent only once.
+   */
   private static final long SHORT_TTL = Duration.ofSeconds(3).toNanos();
 
   private enum Answers {
     NONE,
-    /** One came at once, which may be chance. */
+    /** Only the latest response was prompt, which may have been luck. */
     ONE_PROMPT,
     PROMPT,
     LATE
@@ -28,13 +35,14 @@ public final class RenewalPace {
   private Answers answers = Answers.NONE;
   private String server = "";
 
-  /** A renewal was answered after {@code latency}. */
+  /** Records that the server {@code by} answered a renewal after {@code latency}. */
   public void answered(String by, long latency, long ttl) {
     if (!by.equals(server)) {
       server = by;
       answers = Answers.NONE;
     }
-    // After a quarter, a proxy takes another twelfth at least.
+    // If a renewal is sent TTL/4 after the last answer, a proxy takes at least another TTL/12 to
+    // answer it. A latency below half of that counts as prompt.
     boolean isPrompt = latency < ttl / 24;
     if (!isPrompt) {
       answers = Answers.LATE;
@@ -45,42 +53,50 @@ public final class RenewalPace {
     }
   }
 
-  /** Returns whether the server may answer late, so that the next renewal is sent early. */
+  /** Returns whether the next renewal should be sent early, because the server may answer late. */
   public boolean isHurried() {
     return answers == Answers.ONE_PROMPT || answers == Answers.LATE;
   }
 
   /**
-   * Returns how long after the last answer the next renewal is due, if {@link #isHurried}: at the
-   * latest when the lease is at risk.
+   * Returns the delay from the last response to the next renewal, for use if {@link #isHurried} is
+   * true. The delay is a quarter of the TTL, but ends no later than the moment at which the lease
+   * becomes {@code AT_RISK}.
    */
   public static long afterAnswer(long ttl, long latency) {
     return Math.min(ttl / 4, Math.max(0, ttl / 3 * 2 - latency));
   }
 
   /**
-   * Returns whether to send a renewal again until it is answered: a proxy's answer is for the last
-   * one, too. Not done for longer leases, for a busy server answers late as well.
+   * Returns whether an unanswered renewal should be repeated until it is answered. This helps
+   * behind a proxy, whose answer also confirms the latest repetition, so that the TTL counts from a
+   * later time. Only short leases are repeated, because a late answer may also come from a server
+   * that is busy.
    */
   public boolean isRepeated(long ttl) {
     return answers != Answers.PROMPT && ttl <= SHORT_TTL;
   }
 
-  /** Returns the time between a renewal and its repetition, if {@link #isRepeated}. */
+  /**
+   * Returns the interval between repetitions of a renewal, for use if {@link #isRepeated} is true.
+   */
   public static long untilRepeated(long ttl) {
     return ttl / 12;
   }
 
   /**
-   * Returns how long after the last renewal the next one is due otherwise. That is a tenth before a
-   * third of the time to live, or before the {@link #latest} time, so that there is room to spread
-   * renewals.
+   * Returns the delay from sending one renewal to sending the next, for use if {@link #isHurried}
+   * is false. The delay is about 10% less than a third of the TTL, or than {@link #latest} if that
+   * is shorter, which leaves room for jitter. It is never less than a quarter of the TTL.
    */
   public static long afterRenewal(long ttl) {
     return Math.max(ttl / 4, Math.min(ttl / 10 * 3, latest(ttl) / 11 * 10));
   }
 
-  /** Returns how long after the last renewal the next one still has its time for a response. */
+  /**
+   * Returns the longest delay between two renewals that still leaves {@link #TIME_TO_ANSWER} for
+   * the response before the lease becomes {@code AT_RISK}.
+   */
   public static long latest(long ttl) {
     return ttl / 3 * 2 - TIME_TO_ANSWER;
   }

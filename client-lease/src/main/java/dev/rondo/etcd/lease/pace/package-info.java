@@ -1,4 +1,7 @@
-/** Decides when the renewals of a lease are due, without a clock or a stream. Not for users. */
+/**
+ * Internal: calculates when the renewals of a lease are due, independently of any clock or stream.
+ * See {@link dev.rondo.etcd.lease.pace.RenewalPace}.
+ */
 @NullMarked
 package dev.rondo.etcd.lease.pace;
 

@@ -19,11 +19,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews a lease once, and believes that it does not exist only if a member of the current term
- * says so.
+ * Renews a lease once, and accepts "lease not found" only from a member that is in the current Raft
+ * term.
  *
- * <p>A leader answers renewals without asking a quorum. So one that was deposed, and does not know
- * it yet, denies the leases that its successor has granted.
+ * <p>A leader answers renewals without consulting a quorum. A leader that has been deposed, and
+ * does not know it yet, therefore reports "not found" for leases that its successor has granted.
+ * After such a response, this class looks up the current term, and retries if the response came
+ * from an earlier term.
  */
 public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse> {
   private static final String OPERATION = Rpcs.Lease.KEEP_ALIVE.operation();
@@ -43,14 +45,17 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
     this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
   }
 
-  /** Returns the confirmation, or fails with {@link #notFound} if the lease does not exist. */
+  /**
+   * Renews the lease. The future completes with etcd's response, or fails with {@link #notFound} if
+   * the lease does not exist.
+   */
   public static CompletableFuture<LeaseKeepAliveResponse> send(Calls calls, long id) {
     var renewal = new SingleRenewal(calls, id);
     var unused = renewal.step(renewal.renew(calls)).whenComplete(renewal::finish);
     return renewal;
   }
 
-  /** Returns the failure of a renewal to which a server has answered that there is no lease. */
+  /** Returns the exception for a renewal whose response says that the lease does not exist. */
   public static EtcdException notFound() {
     return EtcdException.of(
         Code.LEASE_NOT_FOUND,
@@ -69,7 +74,10 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
     return withEarlierOutcome(super.abandonment(code, detail, cause));
   }
 
-  /** The last call knows only its own attempts, but an earlier call may have lost one. */
+  /**
+   * Changes the outcome of a failure to unknown if an earlier call of this renewal may have been
+   * applied. The last call cannot know that, because it tracks only its own attempts.
+   */
   private EtcdException withEarlierOutcome(EtcdException last) {
     if (!mayHaveRenewed || last.outcome() == WriteOutcome.UNKNOWN) {
       return last;
@@ -78,7 +86,7 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
   }
 
   private CompletableFuture<LeaseKeepAliveResponse> renew(Calls withinDeadline) {
-    AtomicLong deniedInTerm = new AtomicLong(); // stays 0 behind proxies that name no term
+    AtomicLong deniedInTerm = new AtomicLong(); // stays 0 if a proxy omits the Raft term
     CompletableFuture<LeaseKeepAliveResponse> renewal =
         withinDeadline.call(
             Rpcs.Lease.KEEP_ALIVE,
@@ -88,7 +96,7 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
                 return response;
               }
               deniedInTerm.set(response.getHeader().getRaftTerm());
-              throw notFound(); // inside the call, which knows whether an attempt was lost
+              throw notFound(); // thrown inside the call, which knows if an attempt was lost
             });
     return Operations.chain(
         OPERATION,
@@ -101,7 +109,11 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
         });
   }
 
-  /** Unlike a read of keys, the member list tells the term to a user without permissions. */
+  /**
+   * Looks up the current Raft term, and retries the renewal if "not found" came from an earlier
+   * term. The lookup is a linearizable member list request, because unlike a key read it needs no
+   * permissions.
+   */
   private CompletableFuture<LeaseKeepAliveResponse> checkTerm(
       CompletableFuture<LeaseKeepAliveResponse> denied, long deniedInTerm) {
     CompletableFuture<Long> currentTerm =
@@ -122,7 +134,10 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
         });
   }
 
-  /** Returns whether this client will never learn the term, so that the denial has to do. */
+  /**
+   * Returns whether the term lookup has failed permanently, in which case the client has to accept
+   * the "not found" response.
+   */
   private static boolean isRefusal(Throwable failure) {
     return failure instanceof EtcdException known
         && switch (known.code().category()) {

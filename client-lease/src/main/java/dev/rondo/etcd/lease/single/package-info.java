@@ -1,4 +1,7 @@
-/** Renews a lease by a call of its own, outside the shared streams. Not for users. */
+/**
+ * Internal: renews a lease once with a separate call, outside the shared renewal streams. See
+ * {@link dev.rondo.etcd.lease.single.SingleRenewal}.
+ */
 @NullMarked
 package dev.rondo.etcd.lease.single;
 

@@ -8,11 +8,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries whether the leader answers renewals, while they go to another member. It gets a copy of
- * one, so a leader that answers only probes costs no lease any time. Used by tasks only.
+ * Tests whether the leader answers renewals, before the renewals move back to it from another
+ * member. The trial sends a duplicate of one renewal to the leader. If the leader answers probes
+ * but not renewals, no lease loses any time, because the original renewal still goes to the other
+ * member. Confined to the renewer's task loop.
  */
 public final class LeaderTrial {
-  /** The least time between two trials, and so between two moves. */
+  /**
+   * The minimum time between two trials. It limits how often the renewals move when elections are
+   * frequent.
+   */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final Calls calls;
@@ -26,7 +31,10 @@ public final class LeaderTrial {
     this.mayStartAt = calls.scheduler().nanoTime();
   }
 
-  /** Renews a lease at the leader too, unless {@code current} leads or a trial was recent. */
+  /**
+   * Starts a trial by also sending the lease's renewal to the leader. Does nothing if the leader is
+   * unknown, if {@code current} is the leader, or if the last trial was too recent.
+   */
   public void startIfDue(MemberKey current, LeaseId id) {
     boolean isElsewhere = calls.leader().filter(leader -> !leader.equals(current)).isPresent();
     if (isElsewhere && calls.scheduler().nanoTime() - mayStartAt >= 0) {
@@ -38,7 +46,9 @@ public final class LeaderTrial {
   }
 
   /**
-   * Handles a response. Returns whether it ends the trial, and the caller is to take its stream.
+   * Handles a response on the stream {@code answering}. Returns true if that is the trial's stream
+   * and its member is the leader. The trial has then succeeded, and the caller takes over the
+   * stream.
    */
   public boolean succeedsWith(RenewalStream answering) {
     if (answering != stream) {

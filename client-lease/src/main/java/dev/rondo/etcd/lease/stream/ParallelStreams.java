@@ -11,21 +11,25 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The streams that carry renewals to one member. Usually that is one. But a follower forwards one
- * renewal of a stream per round trip to the leader, so it gets more streams while renewals queue.
- * Used by tasks only.
+ * The streams that carry renewals to one member. Usually there is a single stream. A follower,
+ * however, forwards only one renewal per stream in each round trip to the leader, so more streams
+ * are opened when renewals queue up there. The same is done for a leader that is slow to answer
+ * every renewal. Confined to the renewer's task loop.
  */
 public final class ParallelStreams {
-  /** With members 10 ms apart, so many carry 3,000 renewals a second. */
+  /** Limits the streams per member. At a 20 ms round trip, 64 carry about 3,000 renewals/s. */
   private static final int MAX_STREAMS = 64;
 
-  /** How many renewals may queue in each stream before another one is opened. */
+  /** How many renewals may queue in each stream before another stream is opened. */
   private static final int MAX_QUEUE = 8;
 
-  /** A further stream is closed after this time without a renewal. */
+  /** How long an additional stream must be idle before it is closed. */
   private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
-  /** No stream is added for this long after one has ended, because a proxy may limit them. */
+  /**
+   * How long to wait before adding a stream after one has ended. The stream may have ended because
+   * a proxy limits the number of streams.
+   */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Calls calls;
@@ -40,7 +44,7 @@ public final class ParallelStreams {
     streams.add(first);
   }
 
-  /** Returns the oldest stream, whose member the others prefer. */
+  /** Returns the oldest stream. Additional streams are opened to the same member if possible. */
   public RenewalStream first() {
     return streams.get(0);
   }
@@ -53,19 +57,21 @@ public final class ParallelStreams {
     return streams.stream().mapToInt(RenewalStream::inFlight).sum();
   }
 
-  /** Returns the stream in which a renewal of this lease has no response. */
+  /** Returns the stream that has an unanswered renewal of this lease, if there is one. */
   public Optional<RenewalStream> awaiting(LeaseId id) {
     return streams.stream().filter(stream -> stream.isUnanswered(id)).findFirst();
   }
 
   /**
-   * Returns the stream for the next renewal; empty if that has to wait.
+   * Returns the stream for the next renewal; empty if no stream can take a renewal now. Also opens
+   * or closes streams to match the load.
    *
-   * @param load how many renewals are due or in flight
+   * @param load how many renewals are queued or in flight
    */
   public Optional<RenewalStream> next(int load) {
     resize(load);
-    int share = Math.max(MAX_QUEUE, load / streams.size() + 1); // or the first to be ready gets all
+    // Cap each stream's share, or the first stream to become ready would get all renewals.
+    int share = Math.max(MAX_QUEUE, load / streams.size() + 1);
     return streams.stream()
         .filter(stream -> stream.inFlight() < share && stream.isReady())
         .min(Comparator.comparingInt(RenewalStream::inFlight));
@@ -86,13 +92,19 @@ public final class ParallelStreams {
         && !stream.hasAnsweredSince(calls.scheduler().nanoTime() - MAX_IDLE.toNanos());
   }
 
-  /** Goes on without a stream that has ended. Returns false if that is the first one. */
+  /**
+   * Removes an additional stream that has ended, and stops adding streams for a while. Returns
+   * false if {@code over} is the first stream, which is not removed.
+   */
   public boolean drop(RenewalStream over) {
     mayGrowAt = calls.scheduler().nanoTime() + PAUSE.toNanos();
     return over != first() && streams.remove(over);
   }
 
-  /** Goes on without a stream that one lease has ended. Returns false if there is no other. */
+  /**
+   * Removes a stream that the server has ended because of a single lease. Returns false if it is
+   * the only stream, which is not removed.
+   */
   public boolean replace(RenewalStream over) {
     return streams.size() > 1 && streams.remove(over);
   }

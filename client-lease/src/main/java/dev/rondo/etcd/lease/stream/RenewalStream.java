@@ -18,11 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A stream to one endpoint, and the renewals that were sent over it. Used by tasks only. */
+/**
+ * One keep-alive stream to one endpoint. It tracks which renewals are unanswered, and when they
+ * were sent. Confined to the renewer's task loop.
+ */
 public final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
-  /** The owner of streams, which is called in its tasks. */
+  /** Receives the events of a stream, on the task loop. Implemented by the stream's owner. */
   public interface RenewalListener {
-    /** Sends what is due, because a stream has become ready. */
+    /** Called when a stream has become ready, so that the owner can send the queued renewals. */
     void flush();
 
     void received(RenewalStream from, LeaseKeepAliveResponse answer);
@@ -31,27 +34,37 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   }
 
   /**
-   * How many responses are requested in advance. Limits the memory that a faulty server can fill.
+   * How many responses are requested in advance from gRPC's flow control. This limits how much
+   * memory a faulty server can fill.
    */
   private static final int MAX_PENDING_RESPONSES = 64;
 
   /**
-   * A leader whose disk lags makes each renewal wait. A stall delays only the first in the queue.
+   * A queued renewal counts as slow if its response arrives more than this long after the previous
+   * response.
    */
   private static final Duration SLOW_RENEWAL = Duration.ofMillis(10);
 
+  /**
+   * How many consecutive renewals must be slow before the member counts as slow. A leader with a
+   * lagging disk delays every renewal, whereas a one-off stall delays only the first renewal in the
+   * queue.
+   */
   private static final int SLOW_IN_A_ROW = 4;
 
   private final RenewalListener owner;
   private final Calls calls;
   private final RpcStream<LeaseKeepAliveRequest> rpc;
 
-  /** When the renewals without a response were sent, by lease, those that wait longest first. */
+  /**
+   * The send times of the unanswered renewals, by lease. The lease that has waited longest comes
+   * first.
+   */
   private final Map<LeaseId, Deque<Long>> unanswered = new LinkedHashMap<>();
 
-  private int slowRenewals; // in a row, each queued behind the one before
-  private long lastResponse; // when it came
-  private long lastAnswered; // when the latest renewal with a response was sent
+  private int slowRenewals; // consecutive ones; see SLOW_RENEWAL
+  private long lastResponse; // when the last response arrived
+  private long lastAnswered; // when the newest answered renewal was sent
 
   public RenewalStream(RenewalListener owner, TaskLoop tasks, Calls calls) {
     this.owner = owner;
@@ -88,7 +101,9 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     rpc.cancel(reason);
   }
 
-  /** Returns the leases whose renewals have no response, the one that waits longest first. */
+  /**
+   * Returns the leases with unanswered renewals, starting with the lease that has waited longest.
+   */
   public Iterable<LeaseId> unanswered() {
     return unanswered.keySet();
   }
@@ -101,12 +116,15 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     return unanswered.containsKey(id);
   }
 
-  /** Returns the lease whose renewal waits longest for a response. */
+  /** Returns the lease that has waited longest for a response. */
   public Optional<LeaseId> first() {
     return unanswered.keySet().stream().findFirst();
   }
 
-  /** Returns when the renewal was sent that a response for this lease is for; null if none was. */
+  /**
+   * Matches a response to the lease's oldest unanswered renewal, and returns when that renewal was
+   * sent. Returns null if the lease has no unanswered renewal on this stream.
+   */
   public @Nullable Long answered(LeaseId id) {
     Deque<Long> sent = unanswered.get(id);
     if (sent == null) {
@@ -133,7 +151,10 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     return rpc.renewalCountsFrom(sentAt);
   }
 
-  /** Waits for no more responses for this lease. Returns whether it waits for none at all. */
+  /**
+   * Stops waiting for responses for this lease. Returns whether the stream has no unanswered
+   * renewals left.
+   */
   public boolean forget(LeaseId id) {
     unanswered.remove(id);
     return unanswered.isEmpty();
@@ -144,8 +165,8 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   }
 
   /**
-   * Returns whether the server has answered renewals that were sent after that of this lease. Etcd
-   * answers in order; its gRPC proxy does not.
+   * Returns whether the server has answered a renewal that was sent after this lease's unanswered
+   * renewal. etcd answers in order, but {@code etcd grpc-proxy} does not.
    */
   public boolean hasSkipped(LeaseId id) {
     Deque<Long> sent = unanswered.get(id);

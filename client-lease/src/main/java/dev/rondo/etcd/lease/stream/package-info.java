@@ -1,4 +1,7 @@
-/** The streams that carry renewals, which know leases only by their ids. Not for users. */
+/**
+ * Internal: the gRPC streams that carry lease renewals. These classes know leases only by their
+ * IDs. Start with {@link dev.rondo.etcd.lease.stream.RenewalStream}.
+ */
 @NullMarked
 package dev.rondo.etcd.lease.stream;
 

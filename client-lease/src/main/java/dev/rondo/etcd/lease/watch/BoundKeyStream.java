@@ -27,19 +27,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC stream with a watch for each bound key. It creates one watch at a time: that shows which
- * key a response is for, even through a proxy, and spreads the reads that follow. Used by the tasks
- * of the {@link BoundKeyWatcher} only.
+ * A gRPC stream that carries one watch per bound key. It creates the watches one at a time, for two
+ * reasons: each creation response can then be matched to its key, even through a proxy, and the
+ * reads that follow each creation are spread out. Confined to the task loop of the {@link
+ * BoundKeyWatcher}.
  */
 final class BoundKeyStream implements StreamListener<WatchResponse> {
 
   private final BoundKeyWatcher watcher;
   private final Duration creationTimeout;
   private final RpcStream<WatchRequest> rpc;
-  private final Set<Bytes> waiting = new LinkedHashSet<>(); // for a watch, until its response
+  private final Set<Bytes> waiting = new LinkedHashSet<>(); // keys whose watch is not created yet
   private final Map<Bytes, Long> idsByKey = new HashMap<>();
-  private final Set<Long> ids = new HashSet<>(); // the same ones
-  private @Nullable Bytes requested; // null if no response is due
+  private final Set<Long> ids = new HashSet<>(); // the values of idsByKey
+  private @Nullable Bytes requested; // the key whose create request is in flight, if any
   private @Nullable Timer timeout;
   private long nextId = Rpcs.Watch.FIRST_ID;
   private boolean isClosed;
@@ -103,7 +104,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     if (response.getCreated() && requested != null) {
       answered(requested, response);
     } else if (response.getCanceled() && ids.contains(response.getWatchId())) {
-      watcher.failed(this, null); // the watch has fallen behind a compaction
+      watcher.failed(this, null); // the revisions that the watch needs were compacted
     }
     response.getEventsList().forEach(this::changed);
   }

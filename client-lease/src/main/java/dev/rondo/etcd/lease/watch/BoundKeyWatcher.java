@@ -24,11 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches all bound keys of a connection, over one stream after another. Safe for use by many
- * threads: its state is confined to tasks that run one at a time.
+ * Watches all bound keys of a connection over one stream, and opens a new stream when that stream
+ * fails. Thread-safe: all state is confined to a task loop.
  *
- * <p>It only says when a key should be read. So it needs no revisions, and nothing depends on the
- * history that a compaction or a restore may remove.
+ * <p>The watcher only tells its listeners when a key may have changed, and they then read the key.
+ * It therefore does not have to track revisions, and does not depend on history that a compaction
+ * or a restore from a backup may remove.
  */
 public final class BoundKeyWatcher implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BoundKeyWatcher.class);
@@ -37,29 +38,38 @@ public final class BoundKeyWatcher implements AutoCloseable {
   private static final Duration MIN_CREATION_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MAX_CREATION_TIMEOUT = Duration.ofSeconds(40);
 
-  /** Is notified about one key, on the connection's scheduler. Must not block. */
+  /**
+   * Receives the changes of one key. It is called on the connection's scheduler, and must not
+   * block.
+   */
   public interface KeyListener {
-    /** Called when the key was put, with this lease or with {@link LeaseId#NONE}. */
+    /**
+     * Called when the key was put. {@code lease} is the lease that the put attached the key to, or
+     * {@link LeaseId#NONE}.
+     */
     void onPut(LeaseId lease, Bytes value);
 
-    /** Called when the key was deleted, and when it is watched after a time in which it was not. */
+    /**
+     * Called when the listener should read the key: after the key was deleted, and when a watch
+     * starts or resumes, because changes may have been missed before that.
+     */
     void onDoubt();
   }
 
   private final class WatchedKey {
     final List<KeyListener> listeners = new ArrayList<>(1);
     final Backoff refusals = new Backoff(calls.scheduler(), MAX_BACKOFF_AFTER_REFUSAL);
-    boolean isRefused; // and not read since
+    boolean isRefused; // the watch was rejected, and no read has succeeded since
     boolean isDenialLogged;
   }
 
   private final Calls calls;
   private final TaskLoop tasks;
 
-  // Used by tasks only.
+  // Confined to the task loop.
   private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
   private final StreamReopener reopener; // a created watch counts as a success
-  private @Nullable BoundKeyStream stream; // null without keys, and during a backoff
+  private @Nullable BoundKeyStream stream; // null if there are no keys, or during a backoff
   private final GrowingTimeout creationTimeout =
       new GrowingTimeout(MIN_CREATION_TIMEOUT, MAX_CREATION_TIMEOUT);
 
@@ -70,21 +80,30 @@ public final class BoundKeyWatcher implements AutoCloseable {
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
   }
 
-  /** A proxy keeps its watches through a restore, and they wait for revisions that are gone. */
+  /**
+   * Reopens the stream after etcd has been restored from a backup. A proxy keeps its watches open
+   * through a restore, and they would wait for revisions that the restored cluster no longer has.
+   */
   private void storeReplaced() {
     if (stream != null) {
       open();
     }
   }
 
-  /** Returns the watcher of the connection that {@code calls} use. */
+  /**
+   * Returns the watcher for the connection behind {@code calls}. There is one watcher per
+   * connection.
+   */
   public static BoundKeyWatcher of(Calls calls) {
     return calls.shared(
         BoundKeyWatcher.class,
         () -> new BoundKeyWatcher(calls.with(CallSettings.DEFAULT).background()));
   }
 
-  /** Notifies {@code listener} about {@code key} from now on, beginning with a doubt. */
+  /**
+   * Starts notifying {@code listener} of changes to {@code key}. As soon as the key is being
+   * watched, the listener gets an initial call of {@link KeyListener#onDoubt}.
+   */
   public void add(Bytes key, KeyListener listener) {
     tasks.execute(
         () -> {
@@ -126,7 +145,10 @@ public final class BoundKeyWatcher implements AutoCloseable {
     return tasks;
   }
 
-  /** Returns the listeners of a key. To be called by a task, like the methods below. */
+  /**
+   * Returns the listeners of a key. This method and the methods below, except {@link #close}, must
+   * be called on the task loop.
+   */
   List<KeyListener> listeners(Bytes key) {
     WatchedKey watched = keys.get(key);
     return watched == null ? List.of() : watched.listeners;
@@ -164,15 +186,15 @@ public final class BoundKeyWatcher implements AutoCloseable {
   }
 
   /**
-   * Replaces a stream that does not respond. The next one gets longer, because etcd may only be
-   * slow.
+   * Replaces a stream that has not answered a create request in time. The next stream gets a longer
+   * timeout, because etcd may merely be slow.
    */
   void timedOut(BoundKeyStream silent) {
     creationTimeout.requestEnded(/* hasExpired= */ true);
     replace(silent, null);
   }
 
-  /** Replaces a stream that has ended, or has lost a watch. */
+  /** Replaces a stream that has ended, or on which the server has cancelled a watch. */
   void failed(BoundKeyStream failed, @Nullable EtcdException reason) {
     creationTimeout.requestEnded(/* hasExpired= */ false);
     replace(failed, reason);
@@ -185,9 +207,11 @@ public final class BoundKeyWatcher implements AutoCloseable {
   }
 
   /**
-   * Handles a watch that the server has refused. Either the token of the stream has expired, or the
-   * user may not read the key, and etcd 3.4 says the same for both. A read shows which it is, and
-   * gets a new token if necessary. The other keys stay on their stream until it succeeds.
+   * Handles a watch that the server has rejected. Either the stream's auth token has expired, or
+   * the user may not read the key, and etcd 3.4 reports the same error for both. A read of the key
+   * tells the two cases apart, and fetches a new token if necessary. The stream is reopened only
+   * after that read has succeeded, so the watches of the other keys are not disturbed in the
+   * meantime.
    */
   void refused(Bytes key) {
     WatchedKey watched = keys.get(key);

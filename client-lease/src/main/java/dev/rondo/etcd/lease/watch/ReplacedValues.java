@@ -5,17 +5,21 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The values that were bound to a key before its current one. A put that was retried elsewhere may
- * still wait in a frozen member or a proxy, and bring such a value back. Used by one thread at a
- * time.
+ * Remembers the values that were previously bound to a key, so that the client can recognize one if
+ * it reappears. That can happen when a put was retried on another member: the first attempt may
+ * still be stuck in a frozen member or a proxy, and be applied after a newer value. Not
+ * thread-safe.
  */
 public final class ReplacedValues {
   private static final int LIMIT = 256;
 
-  /** Hash codes suffice, because a false match only puts the current value again. */
+  /**
+   * The hash codes of the values, oldest first. Hash codes are enough, because a collision only
+   * causes a needless put of the current value.
+   */
   private final Set<Integer> hashes = new LinkedHashSet<>();
 
-  /** Adds a value, and forgets the oldest if there are too many. */
+  /** Adds a value, and forgets the oldest value if there are more than {@link #LIMIT}. */
   public void add(Bytes value) {
     hashes.remove(value.hashCode());
     hashes.add(value.hashCode());
@@ -24,7 +28,10 @@ public final class ReplacedValues {
     }
   }
 
-  /** Returns whether {@code value} was probably added. */
+  /**
+   * Returns whether {@code value} is among the remembered values. A hash collision can cause a
+   * false positive.
+   */
   public boolean contains(Bytes value) {
     return hashes.contains(value.hashCode());
   }

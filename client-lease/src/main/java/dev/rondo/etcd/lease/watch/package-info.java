@@ -1,6 +1,6 @@
 /**
- * Notices changes of the keys that are bound to leases; start with {@link
- * dev.rondo.etcd.lease.watch.BoundKeyWatcher}. Not for applications.
+ * Internal: watches the keys that are bound to self-healing leases, so that the client notices when
+ * they are changed or deleted. Start with {@link dev.rondo.etcd.lease.watch.BoundKeyWatcher}.
  */
 @NullMarked
 package dev.rondo.etcd.lease.watch;
