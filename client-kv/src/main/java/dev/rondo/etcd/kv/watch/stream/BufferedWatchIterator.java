@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * watch that has no listener.
  */
 final class BufferedWatchIterator implements WatchIterator {
-  private static final Duration FOR_EVER = Duration.ofDays(100_000);
+  private static final Duration FOREVER = Duration.ofDays(100_000);
 
   private final WatchHandle watch;
   private @Nullable WatchBatch next; // taken from the buffer, but not returned yet
@@ -36,12 +36,12 @@ final class BufferedWatchIterator implements WatchIterator {
 
   @Override
   public boolean hasNext() {
-    return waitFor(FOR_EVER);
+    return waitFor(FOREVER);
   }
 
   @Override
   public WatchBatch next() {
-    return next(FOR_EVER).orElseThrow(() -> new NoSuchElementException("the watch was closed"));
+    return next(FOREVER).orElseThrow(() -> new NoSuchElementException("the watch was closed"));
   }
 
   @Override

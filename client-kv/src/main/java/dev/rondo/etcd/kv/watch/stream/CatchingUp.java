@@ -34,7 +34,7 @@ final class CatchingUp {
    * back. The interval is short because a compaction that happens before the check ends the watch.
    * etcd itself may take this long to start sending past events to a watch.
    */
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   /**
    * How many bytes can be held back without affecting the other watches on the stream. Each held
@@ -58,7 +58,7 @@ final class CatchingUp {
   private @Nullable EtcdException heldEnd;
   private boolean isChecking;
   private @Nullable CompletableFuture<Long> reads; // of the last history check
-  private @Nullable Timer pause; // null once the interval since the last check has passed
+  private @Nullable Timer intervalTimer; // null once the interval since the last check has passed
 
   CatchingUp(WatchManager manager, WatchStream stream, MemberFixes member) {
     this.manager = manager;
@@ -113,7 +113,7 @@ final class CatchingUp {
   }
 
   private void checkSoon() {
-    boolean isDue = pause == null || !held.isEmpty();
+    boolean isDue = intervalTimer == null || !held.isEmpty();
     if (isDue && !isChecking && !unchecked.isEmpty()) {
       isChecking = true;
       manager.tasks().execute(() -> member.request(this::checkWhenCertain));
@@ -131,8 +131,8 @@ final class CatchingUp {
       release(placements);
       return;
     }
-    Timer.stop(pause);
-    pause = manager.tasks().after(PAUSE, this::pauseEnded);
+    Timer.stop(intervalTimer);
+    intervalTimer = manager.tasks().after(CHECK_INTERVAL, this::intervalEnded);
     ResumableWatch oldest =
         Collections.min(watches, Comparator.comparingLong(ResumableWatch::next));
     reads =
@@ -140,8 +140,8 @@ final class CatchingUp {
     manager.whenDone(reads, (compaction, failure) -> checked(placements, compaction, failure));
   }
 
-  private void pauseEnded() {
-    pause = null;
+  private void intervalEnded() {
+    intervalTimer = null;
     checkSoon();
   }
 
@@ -191,7 +191,7 @@ final class CatchingUp {
   void stop() {
     unchecked.clear();
     takeHeld();
-    Timer.stop(pause);
+    Timer.stop(intervalTimer);
     if (reads != null) {
       reads.cancel(true);
     }

@@ -33,20 +33,20 @@ final class OversizedMessageSearch {
     }
   }
 
-  private record SearchState(Half half, long next, int failures) {}
+  private record SearchState(Half group, long next, int failures) {}
 
   private final Map<ResumableWatch, SearchState> states = new HashMap<>();
 
   /** Returns the group in which the watch is isolated, or null if the watch is not isolated. */
-  @Nullable Half half(ResumableWatch watch) {
+  @Nullable Half group(ResumableWatch watch) {
     SearchState searchState = states.get(watch);
-    return searchState == null ? null : searchState.half();
+    return searchState == null ? null : searchState.group();
   }
 
   /** Puts the watches into a new group, whose stream will ask etcd for fragments. */
   void askForFragments(List<ResumableWatch> watches) {
-    Half half = new Half(true);
-    watches.forEach(watch -> states.put(watch, new SearchState(half, watch.next(), 0)));
+    Half group = new Half(true);
+    watches.forEach(watch -> states.put(watch, new SearchState(group, watch.next(), 0)));
   }
 
   /**
@@ -66,10 +66,11 @@ final class OversizedMessageSearch {
 
   /** Puts the watches into a new group, because they have disturbed their previous stream. */
   void isolate(List<ResumableWatch> watches) {
-    Half half =
-        new Half(watches.stream().map(this::half).anyMatch(was -> was != null && was.isFragmented));
+    Half group =
+        new Half(
+            watches.stream().map(this::group).anyMatch(was -> was != null && was.isFragmented));
     for (ResumableWatch watch : watches) {
-      states.put(watch, new SearchState(half, watch.next(), failuresAlone(watch)));
+      states.put(watch, new SearchState(group, watch.next(), failuresAlone(watch)));
     }
   }
 
@@ -86,8 +87,8 @@ final class OversizedMessageSearch {
   }
 
   /** Ends the isolation of a group whose stream has had no oversized message for a while. */
-  void clear(Half half) {
-    states.values().removeIf(searchState -> searchState.half() == half);
+  void clear(Half group) {
+    states.values().removeIf(searchState -> searchState.group() == group);
   }
 
   /** Removes a watch from the search, for example because it has ended or was closed. */

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Accessed only by tasks of the {@link WatchManager}.
  */
 final class RestoreCheck {
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(4);
+  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(4);
 
   private final WatchManager manager;
   private final Backoff backoff;
@@ -33,7 +33,7 @@ final class RestoreCheck {
   private final Set<ResumableWatch> unchecked = new LinkedHashSet<>();
 
   /** The watches whose member reported a lower revision or Raft term than the client has seen. */
-  private final Set<ResumableWatch> doubted = new LinkedHashSet<>();
+  private final Set<ResumableWatch> suspected = new LinkedHashSet<>();
 
   // The watches whose member reported a lower Raft term. A read that is already in flight may have
   // been answered before the restore, so only the next read counts for these watches.
@@ -43,7 +43,7 @@ final class RestoreCheck {
 
   RestoreCheck(WatchManager manager) {
     this.manager = manager;
-    this.backoff = new Backoff(manager.calls().scheduler(), FIRST_PAUSE, MAX_PAUSE, 0.25);
+    this.backoff = new Backoff(manager.calls().scheduler(), FIRST_BACKOFF, MAX_BACKOFF, 0.25);
   }
 
   /** Checks the header of the response with which a member created {@code watch}. */
@@ -54,7 +54,7 @@ final class RestoreCheck {
     boolean isTermConfirmed = header.raftTerm() == seen.term();
     boolean isTermLower = header.raftTerm() != 0 && header.raftTerm() < seen.term();
     if (isBehind || isTermLower) {
-      doubted.add(watch);
+      suspected.add(watch);
     }
     if (isTermLower) {
       awaitingNextRead.add(watch);
@@ -71,8 +71,8 @@ final class RestoreCheck {
    * Returns whether the member of this watch may have been restored from a backup. If so, the
    * watch's events must be held back.
    */
-  boolean doubts(ResumableWatch watch) {
-    return doubted.contains(watch);
+  boolean suspectsRestore(ResumableWatch watch) {
+    return suspected.contains(watch);
   }
 
   /**
@@ -85,7 +85,7 @@ final class RestoreCheck {
   }
 
   private void releaseIfCertain() {
-    if (doubted.isEmpty()) {
+    if (suspected.isEmpty()) {
       List<Runnable> released = List.copyOf(waiting);
       waiting.clear();
       released.forEach(Runnable::run);
@@ -98,7 +98,7 @@ final class RestoreCheck {
    */
   private void read() {
     unchecked.removeIf(ResumableWatch::isOver);
-    doubted.retainAll(unchecked);
+    suspected.retainAll(unchecked);
     awaitingNextRead.clear();
     isReading = !unchecked.isEmpty();
     if (isReading) {
@@ -112,14 +112,14 @@ final class RestoreCheck {
   private void finished(ResumableWatch first, @Nullable Throwable failure) {
     if (failure == null) {
       backoff.reset();
-      doubted.retainAll(awaitingNextRead);
-      unchecked.retainAll(doubted);
+      suspected.retainAll(awaitingNextRead);
+      unchecked.retainAll(suspected);
       read();
       return;
     }
     if (!(failure instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER)) {
-      doubted.remove(first); // otherwise its events would be held back forever
+      suspected.remove(first); // otherwise its events would be held back forever
       releaseIfCertain();
     }
     manager.tasks().after(backoff.next(), () -> readAfter(first));

@@ -163,13 +163,13 @@ final class ResumableWatch {
     if (next == 0) {
       startAfter(header.revision());
     }
-    boolean wasCutOff = state.get() == WatchState.DISCONNECTED;
+    boolean wasDisconnected = state.get() == WatchState.DISCONNECTED;
     freshness.created(stream, header.revision().value(), next, isProgressOrdered, manager.now());
     attempts.clearLoadFailure();
     // Set the state first, because the caller may read it as soon as its future completes.
     memberIsStale(stream.isStale());
     attempts.succeeded();
-    if (wasCutOff) {
+    if (wasDisconnected) {
       delivery.buffer().offerNotice(new WatchEvent.Reconnected(Revision.of(next - 1)), header);
     }
   }

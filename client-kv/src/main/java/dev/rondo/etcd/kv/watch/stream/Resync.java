@@ -103,7 +103,7 @@ final class Resync {
       rest = watch.range().names();
       revision = Revision.NONE;
       startLater();
-    } else if (attempts.preventsCreation(known) || attempts.isLastingRefusal(code)) {
+    } else if (attempts.preventsCreation(known) || attempts.isPermanentRejection(code)) {
       watch.end(new WatchEnd.Refused(known));
     } else {
       if (code == Code.DEADLINE_EXCEEDED || code == Code.SERVER_DEADLINE_EXCEEDED) {

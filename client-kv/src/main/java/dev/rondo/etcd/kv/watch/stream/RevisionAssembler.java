@@ -81,8 +81,8 @@ final class RevisionAssembler {
    * Passes the complete revisions to the watch. Returns false if the watch's buffer is full, in
    * which case converting the rest of a large message would be wasted work.
    */
-  private boolean pass(WatchResponse response, boolean goesOn) {
-    return watch.accept(takeComplete(goesOn), Wire.header(response.getHeader()));
+  private boolean pass(WatchResponse response, boolean isFragment) {
+    return watch.accept(takeComplete(isFragment), Wire.header(response.getHeader()));
   }
 
   /** Passes a progress notification to the watch, unless a revision is still incomplete. */
@@ -96,10 +96,10 @@ final class RevisionAssembler {
    * Removes and returns the events of all complete revisions. The last revision of a fragment stays
    * pending, because it may continue in the next fragment.
    */
-  private List<WatchEvent.Change> takeComplete(boolean goesOn) {
+  private List<WatchEvent.Change> takeComplete(boolean isFragment) {
     List<WatchEvent.Change> all = pending;
     int end = all.size();
-    if (goesOn) {
+    if (isFragment) {
       Revision last = lastPending();
       while (end > 0 && all.get(end - 1).revision().equals(last)) {
         end--;

@@ -172,7 +172,7 @@ final class WatchAttempts {
    * Returns whether this error is permanent, so that etcd would reject the next read as well. A
    * cluster ID mismatch is not permanent: it is treated as an outage.
    */
-  boolean isLastingRefusal(Code code) {
+  boolean isPermanentRejection(Code code) {
     return code.text() != null
         && !code.isTransient()
         && code != Code.CLUSTER_ID_MISMATCH

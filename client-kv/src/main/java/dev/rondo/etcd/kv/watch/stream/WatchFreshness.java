@@ -39,7 +39,7 @@ final class WatchFreshness {
    *
    * @param createdAt the member's revision when it created the watch
    * @param validFrom the time from which the stream's confirmations count for this watch
-   * @param isPastLong whether the watch is so far behind that sending the past events may be a lot
+   * @param isFarBehind whether the watch is so far behind that sending the past events may be a lot
    *     of work for the member
    * @param isProgressOrdered whether the member sends a progress response only after all earlier
    *     events
@@ -48,7 +48,7 @@ final class WatchFreshness {
       RpcStream<?> stream,
       long createdAt,
       long validFrom,
-      boolean isPastLong,
+      boolean isFarBehind,
       boolean isProgressOrdered) {}
 
   private volatile long known; // the result from earlier streams, or when the watch started
@@ -91,7 +91,7 @@ final class WatchFreshness {
   /** Returns whether the member may still be working through many past revisions for this watch. */
   boolean isCatchingUp(long now) {
     Source at = source;
-    return at != null && at.isPastLong() && now - at.validFrom() < 0;
+    return at != null && at.isFarBehind() && now - at.validFrom() < 0;
   }
 
   /**

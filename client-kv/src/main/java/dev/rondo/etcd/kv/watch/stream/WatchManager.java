@@ -123,14 +123,14 @@ final class WatchManager implements AutoCloseable {
 
   /** Assigns a watch to a stream immediately. */
   void assign(ResumableWatch watch) {
-    OversizedMessageSearch.Half half = oversizedMessages.half(watch);
+    OversizedMessageSearch.Half group = oversizedMessages.group(watch);
     for (WatchStream stream : streams) {
-      if (stream.hasRoom(half)) {
+      if (stream.hasRoom(group)) {
         stream.add(watch);
         return;
       }
     }
-    WatchStream opened = new WatchStream(this, calls.avoiding(reopener.avoided()), half);
+    WatchStream opened = new WatchStream(this, calls.avoiding(reopener.avoided()), group);
     streams.add(opened);
     opened.add(watch);
   }
@@ -265,8 +265,8 @@ final class WatchManager implements AutoCloseable {
    * Called when the stream of an isolated group has run for a while without an oversized message.
    * The group's watches may then share streams with all other watches again.
    */
-  void searchEnded(OversizedMessageSearch.Half half) {
-    oversizedMessages.clear(half);
+  void searchEnded(OversizedMessageSearch.Half group) {
+    oversizedMessages.clear(group);
   }
 
   /**

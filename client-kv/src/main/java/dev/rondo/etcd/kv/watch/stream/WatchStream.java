@@ -79,17 +79,17 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all watch IDs that the server has assigned
   private long highestId = Long.MIN_VALUE;
-  private OversizedMessageSearch.@Nullable Half half; // null unless reserved for an isolated group
+  private OversizedMessageSearch.@Nullable Half group; // null unless reserved for an isolated group
 
   /**
    * Opens a stream.
    *
-   * @param half the isolated group of watches for which this stream is reserved; null for a stream
+   * @param group the isolated group of watches for which this stream is reserved; null for a stream
    *     that serves watches that are not isolated
    */
-  WatchStream(WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable Half half) {
+  WatchStream(WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable Half group) {
     this.manager = manager;
-    this.half = half;
+    this.group = group;
     this.creationTimers = new CreationTimers(manager.tasks(), creations, this);
     int limit = Math.min(MAX_UNFRAGMENTED_BYTES, calls.affordableResponseBytes());
     var method = isFragmented() ? Rpcs.Watch.STREAM : Rpcs.Watch.STREAM.limitedTo(limit);
@@ -106,7 +106,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    * watch that is not isolated.
    */
   boolean hasRoom(OversizedMessageSearch.@Nullable Half of) {
-    return state == State.OPEN && of == half && live < MAX_WATCHES;
+    return state == State.OPEN && of == group && live < MAX_WATCHES;
   }
 
   @Override
@@ -119,7 +119,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    * result never changes.
    */
   boolean isFragmented() {
-    return half != null && half.isFragmented;
+    return group != null && group.isFragmented;
   }
 
   String where() {
@@ -447,7 +447,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     placement.moveTo(known);
     watch.created(rpc, header, fixes.isProgressOrdered());
     if (!placement.hasLeft()
-        && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
+        && (watch.next() <= at.value() || manager.restoreCheck().suspectsRestore(watch))) {
       catchingUp.add(known);
       progress.watchCatchesUp();
     }
@@ -474,10 +474,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   /** Called when the stream has run for a while without an oversized message. */
   private void endSearch() {
-    if (half != null) {
-      manager.searchEnded(half);
+    if (group != null) {
+      manager.searchEnded(group);
       // A stream with fragments stays reserved, because other watches do not need fragments.
-      half = half.isFragmented ? half : null;
+      group = group.isFragmented ? group : null;
     }
   }
 
