@@ -29,24 +29,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls of one kind as one transaction, and gives each its own result or failure. A single
- * call is sent as itself. Safe for use by many threads.
+ * Sends several calls of the same {@link BatchKind} as one transaction, and completes each call
+ * with its own result or failure. A batch of only one call is sent as a normal request. If etcd
+ * rejects the transaction, the calls are sent again individually. Thread-safe.
  *
- * <p>The transaction is flat, and an ordinary one in every way: its retries, guards and slot are
- * those of any other. It has the deadline of the youngest call.
+ * <p>The transaction is not nested, and is an ordinary transaction in every way: retries, guards
+ * and exactly-once slots work as they do for any other. It uses the deadline of the most recent
+ * call.
  */
 final class Batch {
   private final BatchKind kind;
   private final BatchLimits limits;
   private final Runnable onEnd;
   private volatile List<BatchedCall<?>> calls;
-  private volatile @Nullable SpaceCheck spaceCheck; // null unless deletes are sent together
-  private volatile @Nullable CompletableFuture<?> sent; // null until it is
+  private volatile @Nullable SpaceCheck spaceCheck; // only for a batch of several deletes
+  private volatile @Nullable CompletableFuture<?> sent; // null until the request is sent
 
   /**
    * Creates a batch.
    *
-   * @param onEnd runs once, when its calls have ended or been sent apart
+   * @param onEnd runs once, when the calls have completed or have been sent individually
    */
   Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onEnd) {
     this.kind = kind;
@@ -79,12 +81,18 @@ final class Batch {
     }
   }
 
-  /** Need not be the last one, because its thread may have been paused on the way. */
+  /**
+   * Returns the call with the latest deadline. That is not always the last call in the list,
+   * because a thread can be paused between creating a call and adding it to the queue.
+   */
   private BatchedCall<?> youngest() {
     return Collections.max(calls, Comparator.comparingLong(BatchedCall::nanosLeft));
   }
 
-  /** Returns the calls for a shared request, whose attempts the observers of all calls see. */
+  /**
+   * Returns the {@code Calls} through which to send a request for the whole batch. It has the
+   * latest deadline, and reports each attempt to the observers of every call in the batch.
+   */
   private Calls sharedCalls() {
     Set<ObservedCall> observed = new LinkedHashSet<>();
     for (BatchedCall<?> call : calls) {
@@ -133,7 +141,7 @@ final class Batch {
     CompletableFuture<R> response;
     try {
       response = send.get();
-    } catch (RuntimeException | Error e) { // this may be the thread of another call
+    } catch (RuntimeException | Error e) { // must not propagate: this may be another call's thread
       response = CompletableFuture.failedFuture(e);
     }
     sent = response;
@@ -147,7 +155,7 @@ final class Batch {
               }
             });
     if (!response.isDone() && calls.stream().anyMatch(BatchedCall::isDone)) {
-      callAbandoned(); // before there was anything to cancel
+      callAbandoned(); // a caller gave up before there was a request to cancel
     }
   }
 
@@ -203,8 +211,10 @@ final class Batch {
   }
 
   /**
-   * An exactly-once batch keeps the code of its refusal if its slot cannot be closed afterwards.
-   * That code may be true for only one call.
+   * Replaces an error code that may apply to only one call in the batch with a general code. If
+   * etcd rejects an exactly-once batch and the client then cannot overwrite the slot to rule out
+   * duplicates, the outcome is unknown, but the exception still has the code of the rejection. That
+   * code would mislead the other callers.
    */
   private EtcdException withoutBlame(EtcdException unknown) {
     if (!isRefusal(unknown) || unknown.code().outcome() == WriteOutcome.UNKNOWN) {
@@ -222,7 +232,10 @@ final class Batch {
     return EtcdException.of(code, WriteOutcome.UNKNOWN, "txn", reason, cause);
   }
 
-  /** Returns whether a failure may be the fault of one call, or of sending them together. */
+  /**
+   * Returns whether a failure may have been caused by one particular call or by combining the
+   * calls, so that sending them individually may help.
+   */
   private static boolean isRefusal(EtcdException failure) {
     Code.Category category = failure.code().category();
     return category != Code.Category.RETRY_LATER && category != Code.Category.CANCELLED;
@@ -243,8 +256,9 @@ final class Batch {
   }
 
   /**
-   * Cancels the request once no caller waits for it. If it has not left this process, one caller is
-   * enough: that call must not be sent later, and the others go on without it.
+   * Called when a caller stops waiting. Cancels the batch's request if no caller is waiting any
+   * more. If the request has not left this process yet, one such caller is enough to cancel it,
+   * because the abandoned call must not be sent later. The other calls are then sent individually.
    */
   void callAbandoned() {
     CompletableFuture<?> request = sent;

@@ -8,11 +8,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What all calls of a batch have in common.
+ * The properties that calls must share to be sent in the same batch.
  *
- * <p>Gets stay apart from writes, because before etcd 3.7 a get inside a transaction that writes
- * can make members diverge. Deletes stay apart from puts, because a full store refuses only the
- * puts. Conditional writes stay apart from others, because one condition fails the whole batch.
+ * <p>Gets are not batched with writes, because before etcd 3.7, a get inside a transaction that
+ * writes can make the members' data diverge. Deletes are not batched with puts, because a full
+ * store rejects puts, but deletes must keep working. Conditional writes are not batched with
+ * unconditional writes, because one failed condition fails the whole batch.
  *
  * @param guards empty for gets
  */
@@ -47,7 +48,10 @@ record BatchKind(
     return type == RequestOp.RequestCase.REQUEST_DELETE_RANGE;
   }
 
-  /** Returns how many of a transaction's operations the guards and the slot take. */
+  /**
+   * Returns how much of a transaction's operation limit is used up by the guards and the
+   * exactly-once slot.
+   */
   int reservedOperations() {
     return guards.size() + (isExactlyOnce ? 1 : 0);
   }

@@ -9,24 +9,40 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How large the batches of one connection may be. Servers do not report their limits, so these are
- * learned from refusals. Safe for use by many threads.
+ * The size limits for the batches of one connection. Servers do not report their own limits, so
+ * this class lowers its limits when a server rejects a batch as too large. It also adapts the
+ * number of gets in a batch to the size of the values. Thread-safe.
  */
 final class BatchLimits {
-  /** {@code etcdctl make-mirror} ends at a revision with more changes, whatever etcd allows. */
+  /**
+   * The maximum number of operations in a batch, even if etcd allows more. All writes in a batch
+   * share a revision, and {@code etcdctl make-mirror} fails at a revision with more changes than
+   * this.
+   */
   static final int MAX_OPERATIONS = 128;
 
-  /** Well below the 1.5 MiB that etcd takes by default, and the 1 MiB that many proxies take. */
+  /**
+   * The maximum request size of a batch. It is well below etcd's default limit of 1.5 MiB, and
+   * below the 1 MiB that many proxies accept.
+   */
   private static final int MAX_BYTES = 256 * 1024;
 
+  /** The target for the total size of the values that one batch of gets returns. */
   private static final long RESPONSE_BYTES = 1024 * 1024;
 
-  /** The size of values is unknown before they are read, so batches of gets begin small. */
+  /**
+   * The initial limit on the number of gets in a batch. It is small because the size of the values
+   * is unknown until they have been read.
+   */
   private static final int FIRST_GETS = 8;
 
+  /** The maximum factor by which the limit on gets grows after each successful batch. */
   private static final int GETS_GROWTH = 4;
 
-  /** Only a batch can show that more would fit. */
+  /**
+   * The lowest value of the limit on gets. Only the response to a real batch can raise the limit,
+   * so a limit of 1 would never grow again.
+   */
   private static final int MIN_GETS = 2;
 
   private final AtomicInteger operations;
@@ -42,7 +58,7 @@ final class BatchLimits {
     return calls.shared(BatchLimits.class, () -> new BatchLimits(maxTxnOps));
   }
 
-  /** Returns how many operations the calls of one batch may have. */
+  /** Returns the maximum number of operations that the calls in one batch may have in total. */
   int operations(BatchKind kind) {
     int left = operations.get() - kind.reservedOperations();
     return kind.isRead() ? Math.min(left, gets) : left;
@@ -52,7 +68,10 @@ final class BatchLimits {
     return bytes.get();
   }
 
-  /** Halves the limit that a refused batch has exceeded, if any. */
+  /**
+   * Called when a batch has been rejected. If it had too many operations or bytes, lowers the
+   * corresponding limit to half the size of that batch.
+   */
   void refused(Code code, BatchKind kind, List<? extends KeyRequest<?>> batch) {
     if (code == Code.TOO_MANY_OPS) {
       int sent = kind.reservedOperations() + batch.stream().mapToInt(KeyRequest::operations).sum();
@@ -62,7 +81,10 @@ final class BatchLimits {
     }
   }
 
-  /** Takes the values that a batch has read as a forecast of those that the next ones will read. */
+  /**
+   * Adjusts the limit on gets after a successful batch, assuming that later gets will return values
+   * of a similar size.
+   */
   void read(TxnResponse response) {
     long received = 1;
     for (ResponseOp result : response.getResponsesList()) {
@@ -75,7 +97,10 @@ final class BatchLimits {
     gets = (int) Math.max(MIN_GETS, Math.min(most, fitting));
   }
 
-  /** Notes that a batch of gets has failed, perhaps because its values are too large together. */
+  /**
+   * Called when a batch of gets has failed. If the cause may be that the values were too large in
+   * total, drops the limit on gets to its minimum.
+   */
   void notRead(Code code) {
     if (code == Code.DEADLINE_EXCEEDED || code == Code.RESPONSE_TOO_LARGE) {
       gets = MIN_GETS;

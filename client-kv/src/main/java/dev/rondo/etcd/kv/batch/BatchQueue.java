@@ -9,21 +9,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the calls of one kind are sent. Not safe for use by many threads.
+ * Collects the calls of one {@link BatchKind} into batches, and decides when each batch is sent.
+ * Not thread-safe.
  *
- * <p>A call waits only while {@link #MAX_IN_FLIGHT} calls are in flight, behind which it would
- * queue at the server as well. It leaves with all that have gathered when fewer are left, or when
- * its batch is full. A request that takes longer than {@link #maxWait} holds back no calls, because
- * its member may be frozen or far away.
+ * <p>A call waits only while at least {@link #MAX_IN_FLIGHT} calls are in flight, because it would
+ * otherwise queue behind those calls at the server. All waiting calls are sent together when fewer
+ * calls are in flight, when the batch is full, or after {@link #maxWait}. A request that has been
+ * in flight for longer than {@code maxWait} no longer counts, because its member may be frozen or
+ * far away.
  */
 final class BatchQueue {
   private static final int MAX_IN_FLIGHT = 2;
   private static final long MAX_WAIT = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Keeps the deadlines in one batch within 2% of the timeout from each other. */
+  /**
+   * Limits the wait for a batch to 1/50 of the call timeout. The deadlines of the calls in one
+   * batch then differ by at most 2% of the timeout.
+   */
   private static final int TIMEOUT_SHARE = 50;
 
-  /** Calls that are to be sent together. Equal only to itself. */
+  /**
+   * A group of calls that are sent together, with the time at which they left the queue. Compared
+   * by identity.
+   */
   static final class Departure {
     final List<BatchedCall<?>> calls;
     private final long time;
@@ -37,7 +45,7 @@ final class BatchQueue {
   private final BatchKind kind;
   private final BatchLimits limits;
   private final long maxWait; // in nanoseconds, like all times here
-  private final Deque<Departure> inFlight = new ArrayDeque<>(4); // those that hold calls back
+  private final Deque<Departure> inFlight = new ArrayDeque<>(4); // dropped after maxWait
   private int callsInFlight;
   private List<BatchedCall<?>> waiting = new ArrayList<>();
   private @Nullable BatchSpace space; // null while no call waits
@@ -49,7 +57,7 @@ final class BatchQueue {
     this.maxWait = Math.min(MAX_WAIT, Timer.nanos(kind.timeout()) / TIMEOUT_SHARE);
   }
 
-  /** Adds a call, and returns what must be sent now. */
+  /** Adds a call, and returns the batches that must be sent now. */
   List<Departure> add(BatchedCall<?> call, long now) {
     Departure earlier = null;
     if (space != null && (now - waitingSince >= maxWait || !space.take(call.request()))) {
@@ -67,7 +75,7 @@ final class BatchQueue {
     return earlier == null ? List.of() : List.of(earlier);
   }
 
-  /** Notes that a request has ended, and returns what must be sent now. */
+  /** Records that a request has completed, and returns the batch that must be sent now, if any. */
   List<Departure> ended(Departure request, long now) {
     if (inFlight.remove(request)) {
       callsInFlight -= request.calls.size();
@@ -75,7 +83,7 @@ final class BatchQueue {
     return due(now);
   }
 
-  /** Returns what must be sent now. */
+  /** Returns the batch that must be sent now, if any. */
   List<Departure> due(long now) {
     return waiting.isEmpty() || (isHeldBack(now) && nanosUntilDue(now) > 0)
         ? List.of()
@@ -102,7 +110,7 @@ final class BatchQueue {
     return !waiting.isEmpty();
   }
 
-  /** Returns when the waiting calls must be sent at the latest. */
+  /** Returns the time that is left until the waiting calls must be sent. */
   long nanosUntilDue(long now) {
     return waitingSince + maxWait - now;
   }

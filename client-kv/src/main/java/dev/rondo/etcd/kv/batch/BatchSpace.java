@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What is left in a batch that is being filled. Not safe for use by many threads. */
+/**
+ * Tracks the remaining capacity of a batch that is being filled, and the keys that it already
+ * writes. Not thread-safe.
+ */
 final class BatchSpace {
   private final Set<ByteString> written = new HashSet<>();
   private boolean isEmpty = true;
@@ -17,8 +20,9 @@ final class BatchSpace {
   }
 
   /**
-   * Takes the space for {@code request}, and returns false if there is none. The first request
-   * always fits. A second write of a key never does, because etcd would refuse it.
+   * Reserves capacity for {@code request}, or returns false if the request does not fit. The first
+   * request always fits. A second write to the same key never fits, because etcd would reject the
+   * transaction.
    */
   boolean take(KeyRequest<?> request) {
     int needed = request.bytes();

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of a call that may be sent in a batch. Its {@link Batch} ends it exactly once, even if
- * the caller has done so before.
+ * A call that may be sent in a batch, and at the same time the future that its caller receives. Its
+ * {@link Batch} calls {@link #finish} exactly once, even if the caller has already cancelled the
+ * future.
  */
 final class BatchedCall<T> extends OperationFuture<T> {
   private final KeyRequest<T> request;
@@ -28,13 +29,13 @@ final class BatchedCall<T> extends OperationFuture<T> {
   private final SharedDeadline deadline;
   private final Runnable onEnd;
   private final ObservedCall parent;
-  private volatile @Nullable Batch batch; // the last one that may have sent it
+  private volatile @Nullable Batch batch; // the last batch that may have sent this call
   private volatile boolean mayHaveBeenApplied; // by an earlier batch
 
   /**
-   * Starts the timeout of a call.
+   * Creates a call, and starts its timeout.
    *
-   * @param onEnd what {@link Calls#begin} has returned
+   * @param onEnd the result of {@link Calls#begin}; runs when this call is finished
    */
   BatchedCall(WriteSender sender, KeyRequest<T> request, Runnable onEnd) {
     super(
@@ -58,17 +59,20 @@ final class BatchedCall<T> extends OperationFuture<T> {
     return parent;
   }
 
-  /** Returns calls with the time that this one has left. */
+  /** Returns a {@link Calls} whose timeout is the time that this call has left. */
   Calls calls() {
     return deadline.calls();
   }
 
-  /** Becomes a part of {@code sending}, unless this call is over. Then it ends, and is not sent. */
+  /**
+   * Adds this call to the batch {@code sending}. If the call has been cancelled or has timed out,
+   * finishes it instead and returns false, and the call must not be sent.
+   */
   boolean join(Batch sending) {
     if (!isDone() && deadline.nanosLeft() > 0) {
       Batch before = batch;
       batch = sending;
-      if (!isDone()) { // or the caller may have been told that nothing was sent
+      if (!isDone()) { // recheck: a caller who just cancelled may have been told "not sent"
         return true;
       }
       batch = before;
@@ -84,18 +88,19 @@ final class BatchedCall<T> extends OperationFuture<T> {
   }
 
   /**
-   * Notes that this idempotent write is sent again, and no failure may say that it is unapplied.
+   * Records that an earlier batch may have applied this idempotent write. The write is sent again,
+   * but any later failure must report an unknown outcome instead of {@code NOT_APPLIED}.
    */
   void mayHaveBeenApplied() {
     mayHaveBeenApplied = true;
   }
 
-  /** Sends this call as itself. */
+  /** Sends this call as a normal request, without a batch. */
   CompletableFuture<T> sendAlone() {
     return request.alone().apply(new WriteSender(calls(), guards));
   }
 
-  /** Ends this call with its part of the response to its batch. */
+  /** Completes this call with its part of the batch's response. */
   void succeed(TxnResponse response, int index) {
     T result;
     try {
@@ -142,7 +147,10 @@ final class BatchedCall<T> extends OperationFuture<T> {
     return FailureCodes.withUnknownOutcome(last, operation(), "");
   }
 
-  /** Returns the failure of a batch as that of this call. Callers must not share an exception. */
+  /**
+   * Returns a copy of the batch's exception for this call, with this call's operation name. Each
+   * caller must get its own exception object.
+   */
   EtcdException own(EtcdException shared) {
     if (shared instanceof ResultLostException lost) {
       return new ResultLostException(

@@ -11,10 +11,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The queues of one connection, one for each kind of call that is under way. Safe for use by many
- * threads.
+ * The entry point for batching on one connection. It keeps a {@link BatchQueue} for each {@link
+ * BatchKind} that is in use, and sends the batches that the queues release. Thread-safe.
  *
- * <p>A close needs nothing from it: calls wait only behind requests, and the close ends those.
+ * <p>This class needs no cleanup when the connection is closed. Calls wait only for requests in
+ * flight, and closing the connection fails those requests.
  */
 final class Batcher {
   private final Scheduler scheduler;
@@ -56,9 +57,10 @@ final class Batcher {
   }
 
   /**
-   * Lets the next batch go, but behind the callbacks of this one. Their next calls then join it.
-   * Otherwise the first of them would leave alone, and callers would never come together. A single
-   * caller is spared the change of threads.
+   * Called when a request has completed, to release the next batch. That work is queued behind the
+   * callbacks of the completed calls, so that new calls from those callbacks can join the next
+   * batch. Otherwise the first new call would be sent alone, and the callers would never end up in
+   * one batch. If there is only a single caller, the thread switch is skipped.
    */
   private void ended(BatchKind kind, Departure request) {
     Runnable next = () -> update(kind, queue -> queue.ended(request, scheduler.nanoTime()));

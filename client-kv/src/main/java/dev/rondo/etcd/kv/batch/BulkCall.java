@@ -20,11 +20,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request for each of any number of elements, in batches of which only a few are in
- * flight. Elements are taken only as they are needed.
+ * Implements the bulk operations {@code putAll}, {@code getAll} and {@code deleteAll}. It makes one
+ * request for each input element, and sends the requests in batches, of which only a few are in
+ * flight at a time. The input is consumed only as needed, so it may be of any size.
  *
- * <p>It is one loop: fill the window, then take the result of the oldest request. The loop runs the
- * application's iterator, so it is on the caller's thread or on the application's executor.
+ * <p>The algorithm is a single loop: send batches until the {@link BulkWindow} is full, and then
+ * take the result of the oldest request. The loop calls the application's iterator, so it runs on
+ * the caller's thread or on the application's executor.
  */
 public final class BulkCall<E, R, T> {
   private record SentElement<R>(
@@ -44,7 +46,7 @@ public final class BulkCall<E, R, T> {
   private int batchesInFlight;
   private boolean isWrite;
 
-  /** Creates a call that has not begun. */
+  /** Creates a call. Nothing is sent until {@link #run} or {@link #start} is called. */
   public BulkCall(
       String operation,
       Calls calls,
@@ -94,7 +96,7 @@ public final class BulkCall<E, R, T> {
   }
 
   private WriteSender sender(Calls steps) {
-    return new WriteSender(steps.followUp(), guards); // completes on I/O threads
+    return new WriteSender(steps.followUp(), guards); // its futures complete on I/O threads
   }
 
   private Runnable begin() {
@@ -130,7 +132,7 @@ public final class BulkCall<E, R, T> {
     onEnd.run();
   }
 
-  /** Sends batches while there is room, and returns whether any request is in flight. */
+  /** Sends batches while the window has room, and returns whether any request is in flight. */
   private boolean fill(WriteSender sender) {
     while (hasRoom() && !progress.isStopped()) {
       Element<R> first = peek();
@@ -153,7 +155,11 @@ public final class BulkCall<E, R, T> {
     return sent.isEmpty() || batchesInFlight < window.batches(sent.element().call().request());
   }
 
-  /** Batches in flight have no order, but the last write of a key must win. */
+  /**
+   * Returns whether an earlier write to the same key is still in flight. The element must then
+   * wait, because etcd may apply concurrent batches in any order, and the last write to a key must
+   * win.
+   */
   private boolean mustWait(Element<R> element) {
     return keysInFlight.contains(element.key());
   }
@@ -175,7 +181,10 @@ public final class BulkCall<E, R, T> {
     return batch;
   }
 
-  /** The timeout of a batch begins here, however long the source has taken. */
+  /**
+   * Sends a batch. Its timeout starts here, so the time spent in the application's iterator does
+   * not count.
+   */
   private void send(WriteSender sender, BatchKind kind, List<Element<R>> batch) {
     List<BatchedCall<?>> members = new ArrayList<>(batch.size());
     long now = calls.scheduler().nanoTime();
@@ -199,7 +208,7 @@ public final class BulkCall<E, R, T> {
       progress.done(oldest.key());
     } catch (EtcdException e) {
       progress.failed(oldest.key(), e);
-    } catch (IllegalArgumentException e) { // an exactly-once put of a key among the slots
+    } catch (IllegalArgumentException e) { // an exactly-once put to a key under the slot prefix
       progress.invalid(oldest.key(), e);
     }
     if (oldest.isLastOfBatch()) {
@@ -212,7 +221,7 @@ public final class BulkCall<E, R, T> {
   private @Nullable Element<R> peek() {
     stopIfAbandoned();
     Element<R> next = source.peek();
-    stopIfAbandoned(); // the source may have taken long
+    stopIfAbandoned(); // check again, because the iterator may have blocked
     return progress.isStopped() ? null : next;
   }
 

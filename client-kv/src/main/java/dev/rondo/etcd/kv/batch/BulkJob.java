@@ -5,25 +5,25 @@ import dev.rondo.etcd.api.KeyValue;
 import java.util.List;
 
 /**
- * What a {@link BulkCall} does with its elements, and what it makes of the results. Used by one
- * thread at a time.
+ * The operation-specific part of a {@link BulkCall}: turns each input element into a request, and
+ * combines the results. Used by one thread at a time.
  *
- * @param <E> an element that the application has given
+ * @param <E> the type of the application's input elements
  * @param <R> the result for one element
- * @param <T> the result for all
+ * @param <T> the result of the whole operation
  */
 public interface BulkJob<E, R, T> {
-  /** Returns the key of an element, as the application names it. */
+  /** Returns the key of an element, without the namespace prefix. */
   Bytes key(E element);
 
   KeyRequest<R> request(Bytes key, E element);
 
-  /** Takes the result for an element. Results come in the order of the elements. */
+  /** Adds the result for one element. Results are added in the order of the input. */
   void add(R result);
 
   T result();
 
-  /** Returns the keys that have been read so far. */
+  /** Returns the key-value pairs that {@code getAll} has found so far; empty for writes. */
   default List<KeyValue> found() {
     return List.of();
   }

@@ -14,9 +14,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What has become of the keys of a {@link BulkCall}. Not safe for use by many threads. */
+/**
+ * Records the outcome for each key of a {@link BulkCall}, decides when the call must stop, and
+ * builds the {@link BulkException}. Not thread-safe.
+ */
 final class BulkProgress {
-  /** So many refusals are no longer the fault of single keys. */
+  /**
+   * The number of rejected keys at which the call stops. With this many rejections, the problem is
+   * unlikely to be specific to individual keys.
+   */
   private static final int MAX_REFUSALS = 1000;
 
   private final String operation;
@@ -57,7 +63,10 @@ final class BulkProgress {
     failed(key, notApplied(Code.INVALID_ARGUMENT, String.valueOf(why.getMessage()), why));
   }
 
-  /** Stops because the iterator has thrown an exception, whose message may have a value. */
+  /**
+   * Stops the call because the application's iterator has thrown an exception. Only the exception's
+   * class is quoted, because its message may contain a value.
+   */
   void unreadable(Exception thrown) {
     stop(
         notApplied(
@@ -82,7 +91,10 @@ final class BulkProgress {
     };
   }
 
-  /** Notes why no more keys are sent, unless there is a reason already. */
+  /**
+   * Stops the call from sending further keys. If this method is called more than once, the first
+   * reason is kept.
+   */
   void stop(EtcdException reason) {
     if (!isStopped) {
       isStopped = true;

@@ -8,11 +8,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements that the application has given to a {@link BulkCall}, as requests. Its iterator may
- * block, throw or never end. Not safe for use by many threads.
+ * Reads the application's input for a {@link BulkCall}, and converts each element to a request. The
+ * input's iterator may block, throw an exception, or be infinite. Not thread-safe.
  */
 final class BulkSource<E, R> {
-  /** An element that has been read. */
+  /** An input element that has been converted to a request. */
   record Element<R>(Bytes key, KeyRequest<R> request) {}
 
   private final Iterable<? extends E> elements;
@@ -49,8 +49,9 @@ final class BulkSource<E, R> {
   }
 
   /**
-   * Reports the keys that were not taken as not done, and returns whether these are all. Only a
-   * collection is read to its end for that.
+   * Records the remaining keys as not done, and returns whether the end of the input has been
+   * reached. Only a {@link Collection} is read to its end for this purpose, because any other
+   * {@link Iterable} may be infinite.
    */
   boolean skipRest() {
     if (next != null) {
@@ -63,7 +64,10 @@ final class BulkSource<E, R> {
     return isAtEnd;
   }
 
-  /** Passes on the next element, and returns false if there is none. */
+  /**
+   * Passes the next element to {@code reader}. Returns false at the end of the input, or if reading
+   * it throws an exception.
+   */
   private boolean read(BiConsumer<Bytes, E> reader) {
     try {
       if (iterator == null) {
@@ -75,7 +79,7 @@ final class BulkSource<E, R> {
         reader.accept(job.key(element), element);
       }
       return !isAtEnd;
-    } catch (Exception e) { // iterators in Kotlin may throw checked exceptions
+    } catch (Exception e) { // Kotlin iterators can throw checked exceptions
       progress.unreadable(e);
       return false;
     }

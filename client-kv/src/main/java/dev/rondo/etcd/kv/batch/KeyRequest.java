@@ -23,14 +23,15 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A call of one key, in both forms in which it can be sent.
+ * A get, put or delete that can be sent in two ways: as one operation in a batch, or as a request
+ * of its own.
  *
- * @param operation what the application has called, for messages
- * @param op what the call adds to a batch
- * @param conditions comparisons of the same key. Unless those of all its calls hold, a batch
- *     changes nothing.
- * @param inBatch returns the result, given the response to a batch and the index of the call
- * @param alone sends the call as if there were no batches
+ * @param operation the name of the operation that the application has called, for messages
+ * @param op the operation to add to the batch's transaction
+ * @param conditions the comparisons of a conditional write, all on the key that it writes. A batch
+ *     changes nothing unless the conditions of all its calls hold.
+ * @param inBatch extracts the result, given the batch's response and this call's index in it
+ * @param alone sends the call without batching
  */
 public record KeyRequest<T>(
     String operation,
@@ -66,7 +67,7 @@ public record KeyRequest<T>(
         sender -> sender.delete(delete, result));
   }
 
-  /** Returns the request for a transaction that {@link #isConditionalWrite}. */
+  /** Returns the request for a transaction for which {@link #isConditionalWrite} is true. */
   static <T> KeyRequest<T> conditional(
       String operation, TxnRequest txn, Function<TxnResponse, T> result) {
     return new KeyRequest<>(
@@ -84,9 +85,11 @@ public record KeyRequest<T>(
   }
 
   /**
-   * Returns whether a transaction compares one key, and either writes it or at most reads it. Puts
-   * with a lease do not count: that is how locks and elections enter their queues, in which no two
-   * keys may have the same revision.
+   * Returns whether a transaction can be batched as a conditional write. It must compare only one
+   * key, put or delete that key if the comparisons hold, and at most read that key if they do not.
+   *
+   * <p>Puts with a lease are excluded. Contenders join the queue of a lock or a leader election
+   * with such a put, and no two keys in that queue may have the same revision.
    */
   static boolean isConditionalWrite(TxnRequest txn) {
     if (txn.getCompareCount() == 0 || txn.getSuccessCount() != 1) {
@@ -125,7 +128,10 @@ public record KeyRequest<T>(
     return op.hasRequestRange();
   }
 
-  /** Returns what this adds to the longest list of a transaction, which etcd limits. */
+  /**
+   * Returns how much this request counts towards etcd's operation limit. That limit applies to the
+   * longest list in a transaction, which may be the comparisons or the operations.
+   */
   int operations() {
     return Math.max(1, conditions.size());
   }
@@ -138,12 +144,16 @@ public record KeyRequest<T>(
     return bytes;
   }
 
-  /** Returns whether this call of {@code sender} has the same meaning in a batch. */
+  /**
+   * Returns whether this call may be batched, which requires that it behaves the same in a batch as
+   * it does alone.
+   */
   boolean mayShare(WriteSender sender) {
     if (isRead()) {
       return op.getRequestRange().getRangeEnd().isEmpty();
     }
-    // Previous values add up, and a write whose response is too large cannot be sent again.
+    // With prevKv, the previous values could together make the response too large. The writes would
+    // already be applied, so they could not be sent again individually.
     DeleteRangeRequest delete = op.getRequestDeleteRange();
     if (op.getRequestPut().getPrevKv() || delete.getPrevKv() || !delete.getRangeEnd().isEmpty()) {
       return false;
@@ -151,7 +161,10 @@ public record KeyRequest<T>(
     return sender.isPlain() || !isComparedBy(sender);
   }
 
-  /** The other calls of a batch would not see that this one changes a guard or a slot. */
+  /**
+   * Returns whether this call writes a key that a guard compares, or a slot. A batch evaluates its
+   * comparisons only once, so the other calls in the batch would not see that change.
+   */
   private boolean isComparedBy(WriteSender sender) {
     Bytes key = Wire.bytes(key());
     for (Compare guard : sender.guards().compares()) {

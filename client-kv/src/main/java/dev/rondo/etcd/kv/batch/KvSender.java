@@ -20,11 +20,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the gets and writes of one client: in batches if its settings say so, and otherwise each as
- * itself. Keys are those of the whole store. Safe for use by many threads.
+ * Sends the gets and writes of one {@code KvClient}. If batching is on, eligible calls go to the
+ * {@link Batcher}. All other calls are sent as normal requests. Keys must already include the
+ * namespace prefix. Thread-safe.
  */
 public final class KvSender {
-  /** A larger call would delay the others of its batch, and gain little. */
+  /**
+   * The maximum size of a call that is batched. A larger call would delay the other calls in its
+   * batch, and would gain little from batching.
+   */
   private static final int MAX_CALL_BYTES = 32 * 1024;
 
   private final Calls calls;
@@ -38,8 +42,8 @@ public final class KvSender {
   }
 
   /**
-   * Sends a get. A serializable one goes alone, because learners and the cache of {@code etcd
-   * grpc-proxy} answer no transactions.
+   * Sends a get. A serializable get is never batched, because learners and the cache of {@code etcd
+   * grpc-proxy} can answer such a get, but cannot answer a transaction.
    */
   public <T> CompletableFuture<T> get(RangeRequest get, Function<RangeResponse, T> result) {
     if (get.getSerializable()) {
@@ -54,7 +58,10 @@ public final class KvSender {
     return batcher == null ? writes.put(put, result) : send(batcher, KeyRequest.put(put, result));
   }
 
-  /** Sends a put. If it needs a new lease, it goes alone, as the grant does. */
+  /**
+   * Sends a put. If a lease has to be granted for the put's {@code ttl} option, neither the grant
+   * nor the put is batched.
+   */
   public <T> CompletableFuture<T> put(
       PutRequest put, TtlLeases leases, Function<PutResponse, T> result) {
     return leases.isEmpty() ? put(put, result) : ExpiringWrite.put(writes, put, leases, result);
@@ -75,7 +82,10 @@ public final class KvSender {
         : writes.send(operation, txn, result);
   }
 
-  /** Sends a transaction that writes. If it needs new leases, it goes alone. */
+  /**
+   * Sends a transaction that writes. If leases have to be granted for puts with the {@code ttl}
+   * option, the transaction is not batched.
+   */
   public <T> CompletableFuture<T> txn(
       String operation, TxnRequest txn, TtlLeases leases, Function<TxnResponse, T> result) {
     return leases.isEmpty()
@@ -91,7 +101,7 @@ public final class KvSender {
     try {
       onEnd = calls.begin(request.operation());
     } catch (EtcdException closed) {
-      return request.alone().apply(writes); // which fails as any call does
+      return request.alone().apply(writes); // fails with the usual error for a closed client
     }
     return calls.observe(
         request.operation(),

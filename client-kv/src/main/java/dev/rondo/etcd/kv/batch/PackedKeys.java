@@ -13,8 +13,9 @@ import java.util.Iterator;
 import java.util.stream.Stream;
 
 /**
- * A growing list of keys that takes little more memory than their bytes. Not safe for use by many
- * threads while it grows.
+ * An append-only list of keys, packed into one buffer so that it needs little more memory than the
+ * key bytes themselves. A bulk operation uses it to record the outcome of every key. Adding keys is
+ * not thread-safe.
  */
 final class PackedKeys {
   private static final int BUFFER_BYTES = 256;

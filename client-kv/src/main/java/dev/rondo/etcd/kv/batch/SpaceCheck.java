@@ -11,12 +11,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether deletes may be sent together. Safe for use by many threads.
+ * Checks that etcd's store is not full before a batch of deletes is sent. Thread-safe.
  *
- * <p>Older versions of etcd refuse every transaction while they are full, with an error that they
- * also send for applied ones. A plain delete succeeds there.
+ * <p>When the store is full, older etcd versions accept a plain delete, but reject every
+ * transaction. They use an error that they can also send for a transaction that was applied, so the
+ * outcome of a rejected batch would be unknown. If the check shows that the store is full, {@link
+ * Batch} sends the deletes individually.
  */
 final class SpaceCheck {
+  /** How long the check is skipped after a batch of deletes has succeeded. */
   private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Scheduler scheduler;
@@ -32,9 +35,11 @@ final class SpaceCheck {
   }
 
   /**
-   * Sends an empty transaction, unless deletes have just passed together.
+   * Checks the store by sending an empty transaction, unless a batch of deletes has succeeded
+   * recently.
    *
-   * @param next gets null if there is space, and otherwise a failure that is not applied
+   * @param next receives null if the store has space. Otherwise it receives the failure, with the
+   *     outcome {@code NOT_APPLIED}.
    */
   void run(Calls calls, Consumer<@Nullable Throwable> next) {
     if (validUntil - scheduler.nanoTime() > 0) {
@@ -50,7 +55,10 @@ final class SpaceCheck {
                         failure instanceof EtcdException known ? notApplied(known) : failure));
   }
 
-  /** Notes how a batch of deletes has ended. */
+  /**
+   * Records whether a batch of deletes has succeeded, which decides whether the next batch needs a
+   * check.
+   */
   void deletesEnded(boolean havePassed) {
     validUntil = scheduler.nanoTime() + (havePassed ? VALID_NANOS : 0);
   }

@@ -1,14 +1,16 @@
 /**
- * Sends calls of single keys together, as one transaction. Not for users.
+ * The internal implementation of batching and bulk operations, which combine single-key calls into
+ * one transaction.
  *
- * <p>Start with {@code KvSender}; see {@code docs/decisions/batching.md}.
+ * <p>Start with {@code KvSender}. For the reasons behind the design, see {@code
+ * docs/decisions/batching.md}.
  *
  * <ul>
- *   <li>Which calls may share a transaction? {@code KeyRequest}, {@code BatchKind} and {@code
+ *   <li>Which calls may share a transaction? See {@code KeyRequest}, {@code BatchKind} and {@code
  *       BatchSpace}.
- *   <li>When does a call wait? {@code BatchQueue}.
- *   <li>What does a call learn if its batch fails? {@code Batch}.
- *   <li>How do {@code putAll} and the like work? {@code BulkCall}.
+ *   <li>When does a call wait? See {@code BatchQueue}.
+ *   <li>What happens to a call if its batch fails? See {@code Batch}.
+ *   <li>How do {@code putAll}, {@code getAll} and {@code deleteAll} work? See {@code BulkCall}.
  * </ul>
  */
 @NullMarked

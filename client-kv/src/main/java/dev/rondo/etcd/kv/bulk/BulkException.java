@@ -9,12 +9,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Thrown when {@code putAll}, {@code getAll} or {@code deleteAll} has failed for some keys. Each
- * key is in one of {@link #done}, {@link #notDone} and {@link #unknown}, once for each time that it
- * was given, unless there are {@linkplain #hasUnreadKeys unread keys}. The keys are not serialized.
+ * Thrown when {@code putAll}, {@code getAll} or {@code deleteAll} has failed for some keys. These
+ * bulk operations are not atomic, so this exception reports what happened to each key.
  *
- * <p>The code is that of the cause: the failure that has stopped the call, or else the first
- * refusal. The {@link #outcome} is {@code NOT_APPLIED} only if no key at all was written.
+ * <p>Each key is listed in {@link #done}, {@link #notDone} or {@link #unknown}, once for each time
+ * that it occurs in the input. However, if {@link #hasUnreadKeys} is true, the operation stopped
+ * before the end of its input, and the remaining keys are not listed. The keys are not included
+ * when this exception is serialized.
+ *
+ * <p>The cause is the failure that stopped the operation. If the operation ran to the end and only
+ * individual keys were rejected, the cause is the first rejection. {@link #code} returns the code
+ * of the cause. {@link #outcome} is {@code NOT_APPLIED} only if no key at all was written.
  */
 public final class BulkException extends EtcdException {
   private static final long serialVersionUID = 1L;
@@ -26,7 +31,7 @@ public final class BulkException extends EtcdException {
   private final transient Map<Bytes, EtcdException> failures;
   private final transient List<KeyValue> found;
 
-  /** Creates an exception; each value is what the method of its name returns. */
+  /** Creates an exception. Each argument is returned by the accessor of the same name. */
   public BulkException(
       String operation,
       WriteOutcome outcome,
@@ -59,38 +64,53 @@ public final class BulkException extends EtcdException {
   }
 
   /**
-   * Returns the keys that were written, deleted or read. Like the other two collections, it is
-   * packed to save memory: to look up many keys, copy it into a set.
+   * Returns the keys that were successfully written, deleted or read. To save memory, this
+   * collection, {@link #notDone} and {@link #unknown} are stored in a packed form in which {@code
+   * contains} is a linear search. To look up many keys, first copy the collection into a set.
    */
   public Collection<Bytes> done() {
     return done;
   }
 
-  /** Returns the keys that were refused or never sent. */
+  /**
+   * Returns the keys that were definitely not written, deleted or read, because their requests
+   * failed or were never sent.
+   */
   public Collection<Bytes> notDone() {
     return notDone;
   }
 
-  /** Returns the keys whose writes may have been applied, or may still be. */
+  /**
+   * Returns the keys whose writes have an unknown outcome: etcd may have applied them, may still
+   * apply them, or may never apply them.
+   */
   public Collection<Bytes> unknown() {
     return unknown;
   }
 
   /**
-   * Returns whether the call has stopped before the end of its keys, so that the rest is not done
-   * and in none of the collections. A {@code Map} or a {@code Collection} is read to its end,
-   * unless its iterator throws an exception. Any other {@code Iterable} is not.
+   * Returns whether the operation stopped before it had read all of its input. The remaining keys
+   * were not sent, and are not listed in {@link #done}, {@link #notDone} or {@link #unknown}.
+   *
+   * <p>If the input is a {@code Map} or a {@code Collection}, the client reads it to the end even
+   * after a failure, so this method returns true only if the iterator threw an exception. Any other
+   * {@code Iterable} is not read further once the operation has stopped.
    */
   public boolean hasUnreadKeys() {
     return hasUnreadKeys;
   }
 
-  /** Returns why each key has failed. Keys that were never tried have no entry. */
+  /**
+   * Returns the exception for each key that has failed. Keys that were never tried have no entry.
+   */
   public Map<Bytes, EtcdException> failures() {
     return failures;
   }
 
-  /** Returns what {@code getAll} has found for the keys that are done; empty for writes. */
+  /**
+   * Returns the key-value pairs that {@code getAll} has found for the keys in {@link #done}. The
+   * list is empty for {@code putAll} and {@code deleteAll}.
+   */
   public List<KeyValue> found() {
     return found;
   }

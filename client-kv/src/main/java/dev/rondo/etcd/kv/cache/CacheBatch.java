@@ -7,19 +7,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Changes between two snapshots of a cache.
+ * The changes between two snapshots of a cache, as passed to {@link CacheListener#onChange}.
+ * Immutable.
  *
- * <p>Changes are normally in the order in which they were made, and all changes of one revision,
- * that is of one transaction, are in the same batch. A batch can also be a <i>difference</i>: it
- * then has only the final change of each key, in key order. Listeners receive a difference when
- * intermediate changes were compacted, or when the listener was too slow.
+ * <p>Normally, the changes are in the order in which they were made, and all changes of one
+ * revision (that is, of one transaction) are in the same batch. A batch can also be a
+ * <i>difference</i>, which contains only the net change of each key, in key order. A listener
+ * receives a difference when the cache had to reload its range, for example because etcd has
+ * compacted changes that the cache missed, or when the listener has fallen too far behind.
  *
  * @param revision the revision of the cache after these changes
- * @param changes at least one
- * @param isDifference whether intermediate changes may have been left out
+ * @param changes the changes; never empty
+ * @param isDifference whether this batch is a difference, so intermediate changes may be missing
  */
 public record CacheBatch(Revision revision, List<CacheChange> changes, boolean isDifference) {
-  /** Copies the changes. */
+  /** Creates a batch with an immutable copy of {@code changes}, which must not be empty. */
   public CacheBatch {
     changes = List.copyOf(changes);
     if (changes.isEmpty()) {
@@ -28,9 +30,9 @@ public record CacheBatch(Revision revision, List<CacheChange> changes, boolean i
   }
 
   /**
-   * Calls {@code action} with each change, in order. If it throws an exception, this logs a warning
-   * with the revision, and goes on with the next change. A loop over {@link #changes} would skip
-   * the rest of the batch.
+   * Calls {@code action} for each change, in order. If {@code action} throws an exception, this
+   * method logs a warning with the change's revision and continues with the next change. With a
+   * plain loop over {@link #changes}, an exception would skip the rest of the batch.
    */
   public void forEachChange(Consumer<? super CacheChange> action) {
     Objects.requireNonNull(action, "action");

@@ -7,9 +7,9 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import java.util.Optional;
 
-/** A change of a key in a cache. */
+/** A change to one key in a cache: either a {@link Put} or a {@link Delete}. */
 public sealed interface CacheChange {
-  /** Returns the key. */
+  /** Returns the key that has changed. */
   Bytes key();
 
   /** Returns the revision of the change. */
@@ -40,7 +40,8 @@ public sealed interface CacheChange {
     /**
      * Decodes the value that was written.
      *
-     * @throws DecodingException if {@code codec} fails; the exception has the key and its revision
+     * @throws DecodingException if {@code codec} fails; the exception includes the key and its
+     *     revision
      */
     public <T> T value(Codec<T> codec) {
       return kv.value(codec);
@@ -48,11 +49,12 @@ public sealed interface CacheChange {
   }
 
   /**
-   * A key was deleted, or its lease expired.
+   * A key was deleted, either explicitly or because its lease expired.
    *
-   * @param prevKv the previous key-value pair in the cache
-   * @param revision the revision of the deletion; in a {@linkplain CacheBatch#isDifference
-   *     difference}, a revision at which the key did not exist
+   * @param prevKv the key-value pair that the cache held before the deletion
+   * @param revision the revision of the deletion. In a {@linkplain CacheBatch#isDifference
+   *     difference}, the exact revision is unknown, so this is a revision at which the key no
+   *     longer existed.
    */
   record Delete(KeyValue prevKv, Revision revision) implements CacheChange {
     @Override

@@ -2,23 +2,31 @@ package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.EtcdException;
 
-/** The reason why a cache ended without being closed by the application. */
+/**
+ * The reason why a cache has ended, which means that it has permanently stopped although the
+ * application did not close it. Later versions may add cases, so a {@code switch} needs a {@code
+ * default} branch.
+ */
 public interface CacheEnd {
   /**
-   * The range exceeds the limits of the cache.
+   * The range is larger than {@link CacheOptions#maxKeys(int)} or {@link
+   * CacheOptions#maxBytes(long)} allows. The cache stops loading as soon as it detects this, so
+   * both numbers are lower bounds.
    *
-   * @param keys the minimum number of keys in the range
-   * @param bytes the minimum size of their keys and values, in bytes
+   * @param keys the range has at least this many keys
+   * @param bytes the keys and values in the range have at least this total size, in bytes
    */
   record Exceeded(long keys, long bytes) implements CacheEnd {}
 
   /**
-   * The cluster permanently refused to read or watch the range.
+   * The request to read or watch the range was rejected with an error that a retry does not fix,
+   * such as a missing permission. A cache that was opened with {@link CacheOptions#keepTrying()}
+   * retries instead of ending.
    *
-   * @param failure the reason
+   * @param failure the error
    */
   record Refused(EtcdException failure) implements CacheEnd {}
 
-  /** The connection was closed. */
+  /** The client's {@code Connection} was closed. */
   record ConnectionClosed() implements CacheEnd {}
 }

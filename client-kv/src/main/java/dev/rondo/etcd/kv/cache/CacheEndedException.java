@@ -8,10 +8,13 @@ import dev.rondo.etcd.api.internal.units.SizeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a cache is read that has ended without being closed by the application, or when a
- * cache cannot be created; {@link #end} has the reason. The code is {@code RESOURCE_EXHAUSTED} if
- * the range exceeds the limits of the cache, {@code CLOSED} if the connection was closed, or the
- * code of the refusal.
+ * Thrown when the application reads a cache that has ended, which means that the cache has
+ * permanently stopped although the application did not close it. It is also thrown if a cache ends
+ * while it is being opened. {@link #end} returns the reason.
+ *
+ * <p>The {@link #code} is {@code RESOURCE_EXHAUSTED} if the range exceeds the cache's size limits,
+ * and {@code CLOSED} if the connection was closed. If the cache's request was rejected, it is the
+ * code of that error.
  */
 public final class CacheEndedException extends EtcdException {
   private static final long serialVersionUID = 1L;
@@ -29,7 +32,8 @@ public final class CacheEndedException extends EtcdException {
   }
 
   /**
-   * Returns the exception for a cache with these limits that ended for this reason.
+   * Creates the exception for a cache that has ended. {@code options} supplies the size limits for
+   * the message.
    *
    * @hidden
    */

@@ -4,43 +4,58 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
 
 /**
- * Receives the changes of a cache. Calls are made one at a time and in order, on the connection's
- * executor. The listener may block and make calls to etcd; this delays neither the cache nor other
- * listeners.
+ * Receives the changes of a {@link KeyCache}. Register it with {@link KeyCache#onChange}:
  *
- * <p>Applying all changes to the first snapshot gives the current contents of the cache.
- * Intermediate changes may be left out; use a watch to receive every single event. If more than
- * 10,000 changes or 16 MiB are waiting for a listener, it receives a {@linkplain
- * CacheBatch#isDifference difference} in place of the changes that follow.
+ * <pre>{@code
+ * try (KeyCache flags = kv.cache(KeyRange.prefix("flags/"))) {
+ *   flags.onChange(batch -> batch.forEachChange(change -> apply(change)));
+ *   serve();
+ * }
+ * }</pre>
+ *
+ * <p>The listener's methods are called one at a time and in order, on the connection's executor.
+ * They may block and make calls to etcd, which delays neither the cache nor other listeners.
+ *
+ * <p>If you apply all changes to the snapshot that {@link #onStart} receives, you get the current
+ * contents of the cache. However, a listener can miss intermediate changes. If more than 10,000
+ * changes or 16 MiB are queued for a listener, further changes are not queued. The listener instead
+ * receives their net effect, as a {@linkplain CacheBatch#isDifference difference}. If you need
+ * every single change, use a watch.
  */
 @FunctionalInterface
 public interface CacheListener {
-  /** Called first, with the contents of the cache at the time when this listener was added. */
+  /**
+   * Called before the first change, with the contents that the cache had when this listener was
+   * added. If the cache was not loaded yet at that time, this method is called once it is.
+   */
   default void onStart(CacheSnapshot start) {}
 
   /** Called when the cache has changed. */
   void onChange(CacheBatch batch);
 
   /**
-   * Called when a cache that {@linkplain CacheOptions#keepTrying() keeps trying} could not read or
-   * watch its range, unless the attempt before failed with the same code.
+   * Called when a cache that was opened with {@link CacheOptions#keepTrying()} fails to read or
+   * watch its range. The cache retries by itself. If consecutive attempts fail with the same error
+   * code, only the first failure is reported.
    */
   default void onFailure(EtcdException failure) {}
 
   /**
-   * Called when the cache has ended. No calls follow. Not called after {@link KeyCache#close}.
+   * Called when the cache has ended, which means that it has permanently stopped for one of the
+   * reasons in {@link CacheEnd}. This is the last call to the listener. It is not made if the
+   * application calls {@link KeyCache#close}.
    *
-   * <p>If no listener of a cache overrides this method, the client logs a warning with the range
-   * and the reason, unless the connection was closed.
+   * <p>If none of a cache's listeners overrides this method, the client logs a warning with the
+   * range and the reason, unless the reason is that the connection was closed.
    */
   default void onEnd(CacheEnd end) {
     DefaultEndHandler.run();
   }
 
   /**
-   * Called when this listener threw an exception. The exception was logged, and the listener is
-   * called with the next batch. To go on with the next change, use {@link
-   * CacheBatch#forEachChange}.
+   * Called when another method of this listener has thrown an exception. The client has already
+   * logged the exception, and continues with the next batch. To continue with the next change in
+   * the same batch instead, use {@link CacheBatch#forEachChange}.
    */
   default void onError(Throwable thrown) {}
 }

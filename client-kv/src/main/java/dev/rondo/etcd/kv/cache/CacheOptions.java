@@ -4,8 +4,20 @@ import dev.rondo.etcd.api.internal.Internal;
 import java.util.function.Consumer;
 
 /**
- * The options of a cache. If the range exceeds the limits when the cache is created, the creation
- * fails. If the range grows beyond them later, the cache ends with {@link CacheEnd.Exceeded}.
+ * The options of a {@link KeyCache}: its size limits, and whether it can be opened while etcd is
+ * unreachable. Set them in the lambda that you pass to {@code KvClient.cache}:
+ *
+ * <pre>{@code
+ * KeyRange range = KeyRange.prefix("flags/");
+ * try (KeyCache flags = kv.cache(range, options -> options.maxKeys(10_000).keepTrying())) {
+ *   System.out.println(flags.state());
+ * }
+ * }</pre>
+ *
+ * <p>If the range already exceeds a size limit when the cache is opened, opening it fails. If the
+ * range exceeds a limit later, the cache ends with {@link CacheEnd.Exceeded}.
+ *
+ * <p>Not thread-safe. Do not use this object after the lambda has returned.
  */
 public final class CacheOptions {
   private int maxKeys = 1_000_000;
@@ -15,7 +27,7 @@ public final class CacheOptions {
   private CacheOptions() {}
 
   /**
-   * Returns the options that {@code options} sets.
+   * Creates the default options, and applies the application's lambda to them.
    *
    * @hidden
    */
@@ -41,8 +53,8 @@ public final class CacheOptions {
   }
 
   /**
-   * Sets the maximum size of all keys and values. The cache needs about 200 bytes of heap more for
-   * each key.
+   * Sets the maximum total size of all keys and values. In addition to that size, the cache needs
+   * about 200 bytes of heap for each key.
    *
    * @param bytes at least 1; 256 MiB by default
    */
@@ -55,26 +67,31 @@ public final class CacheOptions {
   }
 
   /**
-   * Opens the cache without waiting for etcd, and never gives up on it. The cache is {@link
-   * CacheState#LOADING} until it has read and watches its range. Until it has read it, reads throw
-   * an exception with the code {@code UNAVAILABLE}, and listeners wait for their {@link
-   * CacheListener#onStart}. To wait as well, call {@code awaitRevision(Revision.NONE)}.
+   * Makes the cache open without waiting for etcd, and retry failed requests indefinitely. Use this
+   * option if your application must be able to start while etcd is unreachable. It is off by
+   * default.
    *
-   * <p>If etcd refuses the cache, at first or later, the cache logs one warning, keeps its
-   * contents, and tries again at least every two seconds; see {@link KeyCache#lastFailure}. It ends
-   * only if the range exceeds the limits, or the connection is closed.
+   * <p>The cache is in the state {@link CacheState#LOADING} until it has read its range and started
+   * to watch it. Until the range has been read, reads throw an exception with the code {@code
+   * UNAVAILABLE}, and {@link CacheListener#onStart} is not called. To wait for the contents, call
+   * {@code awaitRevision(Revision.NONE)}.
+   *
+   * <p>If etcd rejects the cache's requests, whether at the start or later, the cache logs one
+   * warning, keeps its contents, and retries at least every two seconds. {@link
+   * KeyCache#lastFailure} returns the error. The cache ends only if the range exceeds the size
+   * limits or the connection is closed.
    */
   public CacheOptions keepTrying() {
     return keepTrying(true);
   }
 
-  /** Sets or unsets {@link #keepTrying()}. */
+  /** Turns {@link #keepTrying()} on or off. */
   public CacheOptions keepTrying(boolean isSet) {
     this.keepsTrying = isSet;
     return this;
   }
 
-  /** Returns whether the cache opens without etcd, and outlasts refusals. */
+  /** Returns whether {@link #keepTrying()} is set. */
   public boolean keepsTrying() {
     return keepsTrying;
   }

@@ -8,22 +8,27 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The contents of a cached range at one revision. Immutable, and valid even after the cache has
- * changed or was closed. Taking a snapshot copies nothing, and a snapshot shares most of its memory
- * with the cache while the cache changes little.
+ * The contents of a cached range at one revision. A snapshot is immutable and thread-safe, and
+ * stays valid after the cache has changed or has been closed.
+ *
+ * <p>Taking a snapshot is cheap, because nothing is copied. The snapshot and the cache share the
+ * memory for all keys that have not changed since.
  */
 public interface CacheSnapshot {
   /**
-   * Returns the revision of this snapshot. It has all changes of the range up to this revision, and
-   * none after it.
+   * Returns the revision of this snapshot. The snapshot includes all changes to the range up to and
+   * including this revision, and no later changes.
    */
   Revision revision();
 
   /**
-   * Returns all keys in etcd's order: byte by byte, unsigned. The map and its views are immutable,
-   * and throw an {@link UnsupportedOperationException} on changes. Unlike in {@link
-   * java.util.TreeMap}, the size of a submap is known without counting, and bounds outside a
-   * submap's range are clipped to it instead of being refused.
+   * Returns all key-value pairs, sorted by key as etcd sorts them (by unsigned bytes). The map and
+   * its views are immutable, and throw an {@link UnsupportedOperationException} if you try to
+   * modify them.
+   *
+   * <p>The map differs from a {@link java.util.TreeMap} in two ways. {@code size()} of a submap
+   * does not have to count the entries. And if you pass a submap a bound that is outside its range,
+   * the bound is clipped to that range instead of being rejected.
    */
   NavigableMap<Bytes, KeyValue> map();
 

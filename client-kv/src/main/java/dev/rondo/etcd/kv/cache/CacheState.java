@@ -1,29 +1,39 @@
 package dev.rondo.etcd.kv.cache;
 
-/** The state of a cache. */
+/**
+ * The state of a {@link KeyCache}, which tells you whether its contents are being kept up to date.
+ */
 public enum CacheState {
   /** The cache receives changes as they are made. */
   ACTIVE,
   /**
-   * No member confirms that the cache is current. It keeps its contents, and changes may be late or
-   * not come at all; see {@link KeyCache#staleness}.
+   * No member has recently confirmed that the cache is up to date. The cache stays readable, but
+   * changes may arrive late or not at all. {@link KeyCache#staleness} tells you how old the
+   * contents may be.
    */
   STALE,
   /**
-   * The watch of the cache lost its endpoint. The cache keeps its contents, and the watch resumes
-   * as soon as it can.
+   * The cache's watch has been disconnected from its endpoint. The cache stays readable, and the
+   * watch resumes as soon as possible.
    */
   DISCONNECTED,
   /**
-   * The cache missed changes, or was refused and {@linkplain CacheOptions#keepTrying() keeps
-   * trying}. It keeps its contents while it reads the range again.
+   * The cache is reading its whole range again, and serves its previous contents in the meantime.
+   * This happens if the cache has missed changes, or if it was opened with {@link
+   * CacheOptions#keepTrying()} and etcd has rejected its request.
    */
   RELOADING,
-  /** The cache ended by itself for a {@linkplain CacheEnd reason}. */
+  /**
+   * The cache has permanently stopped, although the application did not close it. Reads throw a
+   * {@link CacheEndedException}, and {@link KeyCache#end} returns the reason.
+   */
   ENDED,
   /** The application closed the cache. */
   CLOSED,
 
-  /** A cache that {@linkplain CacheOptions#keepTrying() keeps trying} is not yet in service. */
+  /**
+   * The cache was opened with {@link CacheOptions#keepTrying()}, and has not yet both read its
+   * range and started to watch it.
+   */
   LOADING
 }

@@ -6,16 +6,18 @@ import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 
 /**
- * One of the open caches of a connection, at one moment. Until its range is loaded for the first
- * time, a cache is empty, at {@link Revision#NONE}, and {@code RELOADING}, or {@code LOADING} if it
- * keeps trying.
+ * A point-in-time summary of one open cache, for monitoring.
  *
- * @param range the cached keys, with the prefix of the cache's namespace
- * @param state never {@code ENDED} or {@code CLOSED}
+ * <p>A cache that has not yet loaded its range for the first time is reported as empty, with the
+ * revision {@link Revision#NONE}. Its state is then {@code RELOADING}, or {@code LOADING} if it was
+ * opened with {@link CacheOptions#keepTrying()}.
+ *
+ * @param range the cached range, including the prefix of the cache's namespace
+ * @param state the state of the cache; never {@code ENDED} or {@code CLOSED}
  * @param revision the revision of the contents
  * @param keys the number of keys
- * @param bytes the size of the keys and values
- * @param staleness see {@link KeyCache#staleness}
+ * @param bytes the total size of the keys and values
+ * @param staleness how old the contents may be; see {@link KeyCache#staleness}
  */
 public record CacheStatus(
     KeyRange range,
@@ -25,12 +27,12 @@ public record CacheStatus(
     long bytes,
     Duration staleness) {
 
-  /** Creates the status of a cache that is current. */
+  /** Creates a status with a staleness of zero. */
   public CacheStatus(KeyRange range, CacheState state, Revision revision, long keys, long bytes) {
     this(range, state, revision, keys, bytes, Duration.ZERO);
   }
 
-  /** Returns all components except the range, so that the text can be logged. */
+  /** Returns all components except the range, so that logging the text does not reveal any keys. */
   @Override
   public String toString() {
     return "CacheStatus[state=%s, revision=%s, keys=%s, bytes=%s, staleness=%s]"

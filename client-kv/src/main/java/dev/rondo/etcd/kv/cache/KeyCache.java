@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A local copy of a range of keys. The cache reads the range at one revision and then keeps it up
- * to date with a watch, until the cache is closed. Reads are local and take no lock. Safe for use
- * by multiple threads.
+ * A local, in-memory copy of a range of keys. The cache reads the range at one revision, and then
+ * keeps it up to date with a watch until you close the cache. Reading from the cache sends no
+ * request and takes no lock. Thread-safe.
  *
  * <pre>{@code
  * try (KeyCache orders = kv.cache(KeyRange.prefix("orders/"))) {
@@ -28,78 +28,93 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>Reads return the range as it was in the store at {@link #revision}. The cache applies each
- * revision as a whole, so readers see all changes of a transaction or none. Reads never go back to
- * an older revision, unless etcd was restored from a backup. The contents may be slightly out of
- * date; use {@link #awaitRevision} to wait for a known revision.
+ * <p><b>Consistency.</b> Reads return the range as it was in etcd at {@link #revision}. The cache
+ * applies each revision atomically, so you see either all changes of a transaction or none of them.
+ * A read never shows an older revision than an earlier read, unless etcd has been restored from a
+ * backup. The contents may lag slightly behind etcd. To read your own write, pass its revision to
+ * {@link #awaitRevision}.
  *
- * <p>The cache survives the loss of its endpoint, and compactions. If it missed changes that were
- * compacted, it reads the range again and applies the difference in one step. Until then reads
- * return the previous contents; see {@link #state} and {@link #disconnectedFor}. The cache ends by
- * itself only for one of the reasons in {@link CacheEnd}. From then on reads throw an exception
- * instead of returning outdated contents; existing snapshots stay valid.
+ * <p><b>Disconnects and compactions.</b> The cache recovers from both by itself. If etcd has
+ * compacted changes that the cache missed, the cache reads the whole range again and applies the
+ * difference in one step. Until it has recovered, reads return the previous contents. {@link
+ * #state}, {@link #staleness} and {@link #disconnectedFor} tell you whether the contents may be out
+ * of date.
+ *
+ * <p><b>When a cache ends.</b> A cache <i>ends</i> if it can no longer be kept up to date, for
+ * example because the range has outgrown the size limits. {@link CacheEnd} lists all reasons. From
+ * then on, reads throw a {@link CacheEndedException} instead of returning outdated contents.
+ * Snapshots that you took earlier stay valid.
  */
 public interface KeyCache extends AutoCloseable {
   /** Returns the cached range of keys. */
   KeyRange range();
 
   /**
-   * Returns the current contents of the whole range. A snapshot does not change, so take a new one
-   * for each unit of work.
+   * Returns the current contents of the whole range. A snapshot never changes, so take a new
+   * snapshot for each unit of work.
    *
-   * @throws CacheEndedException if the cache ended by itself
-   * @throws EtcdException with code {@code CLOSED} if the cache was closed, or {@code UNAVAILABLE}
-   *     if it {@linkplain CacheOptions#keepTrying() keeps trying} and has no contents yet
+   * @throws CacheEndedException if the cache has ended
+   * @throws EtcdException with code {@code CLOSED} if the cache has been closed, or with code
+   *     {@code UNAVAILABLE} if it was opened with {@link CacheOptions#keepTrying()} and is not
+   *     loaded yet
    */
   CacheSnapshot snapshot();
 
-  /** Returns the key-value pair of a UTF-8 key, as {@link #get(Bytes)} does. */
+  /** Encodes {@code key} in UTF-8, and looks it up with {@link #get(Bytes)}. */
   default Optional<KeyValue> get(String key) {
     return get(Bytes.utf8(Objects.requireNonNull(key, "key")));
   }
 
   /**
-   * Returns the key-value pair of a key; empty if the key does not exist.
+   * Returns the cached key-value pair of a key, or empty if the key does not exist or is outside
+   * the cached range.
    *
-   * @throws CacheEndedException if the cache ended by itself
-   * @throws EtcdException with code {@code CLOSED} if the cache was closed
+   * @throws CacheEndedException if the cache has ended
+   * @throws EtcdException with code {@code CLOSED} if the cache has been closed, or with code
+   *     {@code UNAVAILABLE} if it was opened with {@link CacheOptions#keepTrying()} and is not
+   *     loaded yet
    */
   Optional<KeyValue> get(Bytes key);
 
   /**
-   * Returns the revision up to which the cache has all changes of the range. It advances with
-   * changes of the range, with progress notifications from the server, and while callers wait for a
-   * revision.
+   * Returns the revision up to which the cache has applied all changes to its range. This revision
+   * can be lower than etcd's current revision even if the contents are up to date. It advances only
+   * when the range changes, when etcd sends a progress notification, or while a caller is waiting
+   * in {@link #awaitRevision} or {@link #whenAtLeast}.
    *
-   * @throws CacheEndedException if the cache ended by itself
-   * @throws EtcdException with code {@code CLOSED} if the cache was closed
+   * @throws CacheEndedException if the cache has ended
+   * @throws EtcdException with code {@code CLOSED} if the cache has been closed, or with code
+   *     {@code UNAVAILABLE} if it was opened with {@link CacheOptions#keepTrying()} and is not
+   *     loaded yet
    */
   Revision revision();
 
   /**
-   * Waits until the cache has reached {@code revision}, and returns its contents. With the revision
-   * of a write, the contents include that write. If the range does not change, the cache requests
-   * the current revision from the cluster.
+   * Blocks until the cache has reached at least {@code revision}, and returns its contents. If you
+   * pass the revision of a write, the snapshot reflects that write. This works even if nothing in
+   * the range changes, because the cache then asks etcd for its current revision.
    *
    * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the cache does not reach the
-   *     revision within the timeout of the client's calls, for example because the revision does
-   *     not exist yet
-   * @throws CacheEndedException if the cache ended by itself
+   *     revision within the client's call timeout, for example because the revision does not exist
+   *     yet
+   * @throws CacheEndedException if the cache has ended
    */
   CacheSnapshot awaitRevision(Revision revision);
 
   /**
-   * Does the same as {@link #awaitRevision} without blocking. The future completes on the
-   * connection's executor. Cancel it to stop waiting.
+   * The asynchronous form of {@link #awaitRevision}. If the cache has already reached {@code
+   * revision}, the returned future is complete. Otherwise it completes on the connection's
+   * executor. Cancel the future to stop waiting.
    */
   CompletableFuture<CacheSnapshot> whenAtLeast(Revision revision);
 
   /**
-   * Adds a listener. It is called with the current contents and then with each change, until the
-   * returned subscription is closed or the cache ends.
+   * Adds a listener. The listener first receives the current contents in {@link
+   * CacheListener#onStart}, and then batches of changes, until the returned subscription is closed
+   * or the cache ends.
    *
-   * @throws CacheEndedException if the cache ended by itself
-   * @throws EtcdException with code {@code CLOSED} if the cache was closed
+   * @throws CacheEndedException if the cache has ended
+   * @throws EtcdException with code {@code CLOSED} if the cache has been closed
    */
   CacheSubscription onChange(CacheListener listener);
 
@@ -107,18 +122,23 @@ public interface KeyCache extends AutoCloseable {
   CacheState state();
 
   /**
-   * Returns how long ago the cache was last known to be current: it has applied all changes that
-   * were made before then. That is normally up to about one heartbeat, by default a second. It
-   * grows while no member confirms that it is current, while changes wait for the network, and
-   * while the cache catches up or reloads.
+   * Returns how long ago the cache was last known to be up to date. The cache has applied all
+   * changes that were made before that time.
+   *
+   * <p>To confirm that the cache is up to date, the client regularly sends etcd a small read, the
+   * <i>watch heartbeat</i>. The staleness is therefore normally at most about one heartbeat
+   * interval, which is 1 s by default. It grows while no member confirms that the cache is up to
+   * date, while changes are delayed by the network, and while the cache is catching up or
+   * reloading.
    */
   default Duration staleness() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");
   }
 
   /**
-   * Calls {@code listener} after each change of state from now on, on the connection's executor. To
-   * miss none, register first and read {@link #state} afterwards.
+   * Calls {@code listener} after each future state change, on the connection's executor. The
+   * current state is not reported. To avoid missing a state, register the listener first, and then
+   * read {@link #state}.
    */
   default Subscription onStateChange(Consumer<CacheState> listener) {
     throw new UnsupportedOperationException(
@@ -126,23 +146,31 @@ public interface KeyCache extends AutoCloseable {
   }
 
   /**
-   * Returns how long the cache has been disconnected or reading the range again; otherwise empty.
+   * Returns how long the cache has been disconnected or reloading its range, or empty if it is
+   * neither.
    */
   Optional<Duration> disconnectedFor();
 
   /**
-   * Returns why a cache that {@linkplain CacheOptions#keepTrying() keeps trying} could not read or
-   * watch its range. Empty once it has succeeded, and for all other caches.
+   * Returns the error with which a cache that was opened with {@link CacheOptions#keepTrying()}
+   * last failed to read or watch its range. The result is empty once a retry has succeeded, and
+   * always empty for a cache without that option.
    */
   default Optional<EtcdException> lastFailure() {
     throw new UnsupportedOperationException(
         getClass().getName() + " does not implement lastFailure");
   }
 
-  /** Returns why the cache ended by itself; empty if it did not. */
+  /**
+   * Returns why the cache has ended, or empty if it has not. Closing the cache does not count as an
+   * end.
+   */
   Optional<CacheEnd> end();
 
-  /** Returns {@link #end} as the exception that reads throw from then on. */
+  /**
+   * Returns the exception that reads throw after the cache has {@linkplain #end ended}, or empty if
+   * it has not ended.
+   */
   default Optional<CacheEndedException> endException() {
     throw new UnsupportedOperationException(
         getClass().getName() + " does not implement endException");

@@ -1,5 +1,5 @@
 /**
- * Caches: local copies of key ranges, kept up to date with the cluster.
+ * Caches: local, in-memory copies of key ranges, which a watch keeps up to date.
  *
  * <p>Start with {@link dev.rondo.etcd.kv.KvClient#cache}, which creates a {@link
  * dev.rondo.etcd.kv.cache.KeyCache}.

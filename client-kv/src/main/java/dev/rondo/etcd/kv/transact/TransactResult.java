@@ -4,12 +4,13 @@ import dev.rondo.etcd.api.Revision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a {@link Transaction}.
+ * The result of {@code KvClient.transactWithRevision}: the value that your function returned, and
+ * the revision of the {@link Transaction}.
  *
- * @param <T> the type that its code returns
- * @param value what the last run of the code returned
- * @param revision that of the commit or, if the code wrote nothing, that of its reads; {@link
- *     Revision#NONE} if it did neither
+ * @param <T> the return type of the function
+ * @param value what the function returned in its last run
+ * @param revision the revision of the commit. If the function wrote nothing, this is the revision
+ *     at which it read, and if it neither read nor wrote, {@link Revision#NONE}.
  */
 public record TransactResult<T extends @Nullable Object>(T value, Revision revision) {
   /** Returns the revision, but not the value, which may be a secret. */

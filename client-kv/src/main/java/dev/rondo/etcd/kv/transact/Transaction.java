@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The reads and writes of one run of the code that is passed to {@code KvClient.transact}.
+ * An optimistic read-modify-write transaction. The function that you pass to {@code
+ * KvClient.transact} receives a {@code Transaction}, and reads and writes keys through it:
  *
  * <pre>{@code
  * long visits =
@@ -26,13 +27,24 @@ import java.util.stream.Stream;
  *         });
  * }</pre>
  *
- * <p>Reads see the store at one revision, and the earlier writes of this run. A key that this run
- * has put has the version 0 and no revisions yet. Writes are sent when the code returns; the last
- * one to a key wins. The slots of exactly-once writes are neither read nor deleted.
+ * <p><b>Commits and conflicts.</b> Writes are buffered, and committed atomically when the function
+ * returns. If you write a key more than once, the last write wins. If another writer has meanwhile
+ * changed something that the function read, that is a <i>conflict</i>: nothing is written, and the
+ * client runs the function again with a new {@code Transaction}. The function should therefore have
+ * no other side effects.
  *
- * <p>Reads block. If one throws an {@code EtcdException}, the run does not commit, even if the code
- * catches the exception. On another thread than that of the code, or after the code has returned,
- * all methods throw an {@link IllegalStateException}.
+ * <p><b>Reads.</b> All reads in one run of the function see the store at the same revision, plus
+ * the earlier writes of that run. If you read a key that this run has put, its version is 0 and its
+ * revisions are {@code Revision.NONE}, because it is not committed yet. Reads block. If a read
+ * throws an {@code EtcdException}, the run is not committed, even if your function catches the
+ * exception.
+ *
+ * <p><b>Slots.</b> A transaction never reads or deletes <i>slots</i>, the helper keys that Rondo
+ * uses for exactly-once writes (by default under {@code _rondo/slots/}), even if a range includes
+ * them.
+ *
+ * <p>Not thread-safe. All methods throw an {@link IllegalStateException} if they are called on a
+ * thread other than the one that runs the function, or after the function has returned.
  */
 public interface Transaction {
   /** Reads one key, encoded in UTF-8. Returns empty if the key does not exist. */
@@ -46,42 +58,49 @@ public interface Transaction {
   }
 
   /**
-   * Reads all keys in a range, in key order. It is a conflict if somebody else adds, changes or
-   * deletes one before the commit.
+   * Reads all keys in a range, in key order. If another writer creates, changes or deletes any key
+   * in the range before the commit, the transaction has a conflict and runs again.
    */
   default List<KeyValue> get(KeyRange range) {
     return get(range, Integer.MAX_VALUE);
   }
 
   /**
-   * Reads the first keys in a range. If the limit is reached, changes after the last of them are no
-   * conflict.
+   * Reads the first {@code limit} keys in a range, in key order. If the limit is reached, only
+   * changes up to and including the last returned key cause a conflict. Otherwise, any change in
+   * the range does.
    *
    * @param limit at least 1
    */
   List<KeyValue> get(KeyRange range, int limit);
 
-  /** Loads keys, encoded in UTF-8; see {@link #prefetch(Collection)}. */
+  /** Encodes the keys in UTF-8, and loads them with {@link #prefetch(Collection)}. */
   default void prefetch(String... keys) {
     requireNonNull(keys, "keys");
     prefetch(Stream.of(keys).map(Bytes::utf8).toList());
   }
 
   /**
-   * Loads keys together, so that reading them needs no further call. Only those that are then read
-   * can conflict.
+   * Loads several keys with as few requests as possible, so that a later {@code get} for one of
+   * them needs no request of its own. A prefetched key can cause a conflict only if you then read
+   * it.
    */
   void prefetch(Collection<Bytes> keys);
 
   /**
-   * Reads the range of {@code cache} from its current snapshot, without calls, and other keys from
-   * the store at the revision of that snapshot. Call this method first: it has no effect after a
-   * read or another cache, in a repeated run, or if the cache has ended.
+   * Makes this transaction read the range of {@code cache} from the cache's current snapshot, which
+   * needs no requests. Keys outside that range are read from etcd, at the snapshot's revision.
    *
-   * <p>A commit detects an outdated cache like any conflict. A run that only reads, or throws, may
-   * see an earlier state of the store. It is repeated if this connection had seen a later one.
+   * <p>Call this method before the first read. It has no effect after a read, after another cache
+   * has been chosen, or if the cache has ended. It also has no effect when the function runs again
+   * after a conflict, so a repeated run always reads from etcd.
    *
-   * @throws IllegalArgumentException if the cache is of another connection or namespace
+   * <p>If the cache was out of date, the commit detects that as an ordinary conflict. However, a
+   * run that only reads or that throws an exception has no commit, so it may see an older state of
+   * the store. Such a run is repeated without the cache if this connection had already seen a newer
+   * revision than the snapshot's when the run began.
+   *
+   * @throws IllegalArgumentException if the cache belongs to another connection or namespace
    */
   void readFrom(KeyCache cache);
 
@@ -90,7 +109,7 @@ public interface Transaction {
     put(key, value, LeaseId.NONE);
   }
 
-  /** Writes a key without a lease. */
+  /** Writes a key without a lease. If the key is attached to a lease, this detaches it. */
   default void put(Bytes key, Bytes value) {
     put(key, value, LeaseId.NONE);
   }
@@ -104,7 +123,8 @@ public interface Transaction {
    * Writes a key, and attaches it to {@code lease}.
    *
    * @param lease {@link LeaseId#NONE} for no lease
-   * @throws IllegalArgumentException if the key is empty, or begins with the prefix of the slots
+   * @throws IllegalArgumentException if the key is empty, or begins with the {@code slotPrefix},
+   *     which is reserved for the helper keys of exactly-once writes
    */
   void put(Bytes key, Bytes value, LeaseId lease);
 

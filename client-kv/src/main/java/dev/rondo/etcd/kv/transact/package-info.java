@@ -1,4 +1,7 @@
-/** Transactions as ordinary code. Start at {@link dev.rondo.etcd.kv.transact.Transaction}. */
+/**
+ * Read-modify-write transactions, written as ordinary Java code that the client runs again after a
+ * conflict. Start with {@link dev.rondo.etcd.kv.transact.Transaction}.
+ */
 @NullMarked
 package dev.rondo.etcd.kv.transact;
 

@@ -8,35 +8,60 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A local copy of a typed view: a {@link KeyCache} whose values are decoded when they arrive, on a
- * thread of the client. Safe for use by many threads, which share the decoded objects, so these
- * should be immutable.
+ * A local, in-memory copy of the keys of a typed view ({@code TypedKv}), with decoded values. It is
+ * a {@link KeyCache} that decodes each value when it arrives, on one of the client's threads.
  *
- * <p>A value that cannot be decoded is logged with its key. That key then keeps the last value that
- * this cache could decode, or is missing if there was none. Other keys are not affected.
+ * <pre>{@code
+ * try (var flags = kv.typed("flags/", Codec.utf8()).cache()) {
+ *   String checkout = flags.get("checkout").orElse("off"); // the key flags/checkout
+ * }
+ * }</pre>
  *
- * <p>Reads throw as {@link KeyCache#snapshot} does if the cache has ended or is not loaded yet.
+ * <p>Thread-safe. All readers share the decoded objects, so your value type should be immutable.
+ *
+ * <p>If a value cannot be decoded, the client logs a warning with its key. The key then keeps the
+ * last value that this cache could decode, or is absent if there was none. Other keys are not
+ * affected.
+ *
+ * <p>If the cache is closed, has ended or is not loaded yet, reads throw the same exceptions as
+ * {@link KeyCache#snapshot}.
  *
  * @param <T> the type of the values
  */
 public interface TypedCache<T> extends AutoCloseable {
-  /** Returns the value of a key, without a call to etcd; empty if the key does not exist. */
+  /**
+   * Returns the cached value of a key, or empty if the key does not exist. This sends no request to
+   * etcd.
+   *
+   * @param key the key without the view's prefix
+   */
   Optional<T> get(String key);
 
-  /** Returns a copy of all keys and values at one revision, in etcd's order. */
+  /**
+   * Returns an immutable copy of all keys and values at one revision, sorted by key as etcd sorts
+   * them. The keys do not include the view's prefix.
+   */
   Map<String, T> values();
 
-  /** Waits as {@link KeyCache#awaitRevision} does, so that reads include a write. */
+  /**
+   * Blocks until the cache has reached at least {@code revision}. Pass the revision of a write to
+   * make sure that later reads reflect that write. See {@link KeyCache#awaitRevision} for the
+   * timeout and the exceptions.
+   */
   void awaitRevision(Revision revision);
 
   /**
-   * Calls {@code listener} with each current value, and then with each change. It hears of all
-   * deletions, also after a compaction, but may miss intermediate values; see {@link
-   * CacheListener}.
+   * Adds a listener, which first receives each current value, and then each change. The listener
+   * may miss intermediate values, as described for {@link CacheListener}. However, if a key that
+   * the listener has been told about no longer exists, the listener always receives a delete, even
+   * if etcd has compacted the deletion.
    */
   Subscription onChange(TypedListener<T> listener);
 
-  /** Returns the cache of the encoded values, which has the state and the staleness. */
+  /**
+   * Returns the underlying cache of the encoded values. Use it to get the cache's state and
+   * staleness.
+   */
   KeyCache untyped();
 
   /** Closes the cache. Closing it again has no effect. */

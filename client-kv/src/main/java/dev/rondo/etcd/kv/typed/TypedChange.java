@@ -6,9 +6,9 @@ import dev.rondo.etcd.api.internal.KeyText;
 import java.util.Optional;
 
 /**
- * A key of a typed view was written or deleted.
+ * A write or a deletion of one key in a typed view, as passed to a {@link TypedListener}.
  *
- * @param key the key without the prefix of the view
+ * @param key the key without the view's prefix
  * @param value the new value; empty if the key was deleted, or its lease expired
  * @param revision the revision of the change
  * @param <T> the type of the value

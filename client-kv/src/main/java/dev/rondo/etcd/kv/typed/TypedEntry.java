@@ -6,11 +6,12 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.internal.KeyText;
 
 /**
- * A key of a typed view, with its decoded value.
+ * A key in a typed view, with its decoded value and its metadata.
  *
- * @param key the key without the prefix of the view
- * @param value the value
- * @param modRevision the revision of the last change, which {@code compareAndSet} takes
+ * @param key the key without the view's prefix
+ * @param value the decoded value
+ * @param modRevision the revision of the key's last change, which you can pass to {@code
+ *     compareAndSet}
  * @param lease the lease that the key is attached to, or {@link LeaseId#NONE}
  * @param <T> the type of the value
  */

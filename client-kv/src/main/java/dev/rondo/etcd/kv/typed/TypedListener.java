@@ -7,9 +7,11 @@ import dev.rondo.etcd.kv.cache.CacheEndedException;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 
 /**
- * Receives the changes of a typed view, one at a time and in order, on the connection's executor.
- * It may block and make calls to etcd. If it throws an exception, that is logged, and it is called
- * with the next change.
+ * Receives the decoded changes of a typed watch or a {@link TypedCache}.
+ *
+ * <p>The listener's methods are called one at a time and in order, on the connection's executor.
+ * They may block and make calls to etcd. If the listener throws an exception, the client logs it
+ * and continues with the next change.
  *
  * @param <T> the type of the values
  */
@@ -18,14 +20,19 @@ public interface TypedListener<T> {
   /** Called when a key was written or deleted. */
   void onChange(TypedChange<T> change);
 
-  /** Called in place of {@link #onChange} for a value that cannot be decoded. It was logged. */
+  /**
+   * Called instead of {@link #onChange} for a value that cannot be decoded. The client logs a
+   * warning about the value in any case.
+   */
   default void onUndecodable(DecodingException failure) {}
 
   /**
-   * Called when the watch or the cache has ended by itself. No calls follow.
+   * Called when the watch or cache has permanently stopped, although the application did not close
+   * it. This is the last call to the listener.
    *
-   * <p>By default, as for a lambda, the client logs a warning with the prefix and the reason,
-   * unless the connection was closed.
+   * <p>If you do not override this method, for example because the listener is a lambda, the client
+   * logs a warning with the prefix and the reason, unless the reason is that the connection was
+   * closed.
    *
    * @param reason a {@link WatchEndedException} or a {@link CacheEndedException}
    */

@@ -7,15 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Some consecutive keys of a typed view, at one revision.
+ * One page of a typed view: consecutive keys with their decoded values, all read at the same
+ * revision.
  *
- * @param values by key, in etcd's order
- * @param revision the revision at which they were read
- * @param next the key to pass to {@code pageAfter}; empty on the last page
+ * @param values the values by key, sorted by key as etcd sorts them
+ * @param revision the revision at which this page was read
+ * @param next the key to pass to {@code pageAfter} to get the next page; empty on the last page
  * @param <T> the type of the values
  */
 public record TypedPage<T>(Map<String, T> values, Revision revision, Optional<String> next) {
-  /** Copies the map, and keeps its order. */
+  /** Creates a page with an immutable copy of {@code values}, in the same order. */
   public TypedPage {
     values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
   }

@@ -1,6 +1,8 @@
 /**
- * The values, listener and cache of a typed view, which {@code KvClient.typed} makes from a prefix
- * and a codec.
+ * The results, the listener and the cache of typed views. A typed view stores objects of your own
+ * type under a key prefix, and converts them to and from bytes with a codec.
+ *
+ * <p>Start with {@code KvClient.typed}, which creates a view.
  */
 @NullMarked
 package dev.rondo.etcd.kv.typed;

@@ -18,36 +18,45 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a cache, and the notifiers of its listeners. The contents advance from one
- * snapshot to a newer one. Older data is ignored, unless the store was replaced. Readers get the
- * latest snapshot without a lock. Safe for use by multiple threads, but only one at a time may load
- * and apply changes.
+ * Holds the latest snapshot of a cache, and passes changes to the {@link CacheNotifier} of each
+ * listener. Each update replaces the snapshot with a newer one. Data with an older revision is
+ * ignored, unless etcd's store has been replaced, for example by a restore from a backup.
+ *
+ * <p>Thread-safe, except that only one thread at a time may call {@link #load} or {@link #apply}.
+ * Readers get the latest snapshot without a lock.
  */
 final class CacheContents {
   private final @Nullable CacheMirror mirror;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile List<CacheNotifier> notifiers = List.of(); // written under the lock
-  private volatile boolean isOver; // written under the lock
+  private volatile boolean isOver; // closed or ended; written under the lock
   private volatile @Nullable HeldSnapshot latest; // written under the lock
   private volatile boolean isOutdated; // the store was replaced; written under the lock
-  private volatile boolean isChanging; // the next snapshot is being made; set under the lock
+  private volatile boolean isChanging; // an update is in progress; set under the lock
 
   CacheContents(@Nullable CacheMirror mirror) {
     this.mirror = mirror;
   }
 
-  /** Returns the latest snapshot; null before the first one, and after the end of the cache. */
+  /**
+   * Returns the latest snapshot; null before the first load, and once the cache is closed or has
+   * ended.
+   */
   @Nullable HeldSnapshot latest() {
     return latest;
   }
 
-  /** Returns the latest snapshot; null if there is none, or if its store was replaced. */
+  /**
+   * Returns the latest snapshot; null if there is none, or if etcd's store has been replaced since
+   * it was loaded.
+   */
   @Nullable HeldSnapshot current() {
     return isOutdated ? null : latest;
   }
 
   /**
-   * Called when the store was replaced. The next load is accepted even if its revision is lower.
+   * Marks the contents as outdated because etcd's store has been replaced. The next load is then
+   * accepted even if its revision is lower.
    */
   void outdate() {
     lock.lock();
@@ -65,8 +74,8 @@ final class CacheContents {
   }
 
   /**
-   * Returns {@code kv}, or the same pair from the contents, so that a key that has not changed is
-   * not in memory twice.
+   * Returns the cached instance of {@code kv} if the key has not changed, and otherwise {@code kv}
+   * itself. This keeps a reload from holding unchanged keys in memory twice.
    */
   KeyValue known(KeyValue kv) {
     HeldSnapshot held = current();
@@ -74,7 +83,10 @@ final class CacheContents {
     return known != null && known.modRevision().equals(kv.modRevision()) ? known : kv;
   }
 
-  /** Replaces the contents with those of a load, and returns whether it did. Refuses older ones. */
+  /**
+   * Replaces the contents with a freshly loaded snapshot. Returns false and changes nothing if the
+   * cache is closed or has ended, or if the snapshot is older than contents that are still valid.
+   */
   boolean load(HeldSnapshot loaded) {
     HeldSnapshot before = beginChange();
     try {
@@ -99,7 +111,10 @@ final class CacheContents {
         .toList();
   }
 
-  /** Applies changes of whole revisions. Ignores those that the contents already have. */
+  /**
+   * Applies watch events, which must cover whole revisions. Events that the contents already
+   * include are ignored.
+   */
   void apply(List<WatchEvent> events) {
     HeldSnapshot before = beginChange();
     try {
@@ -113,7 +128,10 @@ final class CacheContents {
     }
   }
 
-  /** Returns the latest snapshot, and keeps other threads from advancing it. */
+  /**
+   * Returns the latest snapshot, and disables {@link #advance(HeldSnapshot, Revision)} until {@code
+   * isChanging} is cleared, so that other threads cannot advance the revision during the update.
+   */
   private @Nullable HeldSnapshot beginChange() {
     lock.lock();
     try {
@@ -124,7 +142,10 @@ final class CacheContents {
     }
   }
 
-  /** Updates the mirror, which may run a codec, and then the contents and the listeners. */
+  /**
+   * Publishes a new snapshot. The mirror is updated first and without the lock, because it may run
+   * the application's codec. Only then do readers and listeners see the snapshot.
+   */
   private void publish(
       @Nullable HeldSnapshot before,
       HeldSnapshot after,
@@ -137,11 +158,11 @@ final class CacheContents {
     lock.lock();
     try {
       if (isOver) {
-        clearMirror(); // the cache was closed while the mirror took this step
+        clearMirror(); // the cache was closed while the mirror was being updated
         return;
       }
       latest = after;
-      if (isDifference) { // a load
+      if (isDifference) { // only a load produces a difference
         isOutdated = false;
       }
       told = notifiers;
@@ -157,7 +178,10 @@ final class CacheContents {
     told.forEach(CacheNotifier::wake);
   }
 
-  /** Called when there are no more changes up to {@code revision}. */
+  /**
+   * Advances the revision without changing any key. Called when the watch reports that there are no
+   * further changes up to {@code revision}.
+   */
   void advance(Revision revision) {
     lock.lock();
     try {
@@ -170,7 +194,10 @@ final class CacheContents {
     }
   }
 
-  /** Advances to {@code revision} if the keys are still those of {@code before}. */
+  /**
+   * Advances the revision without changing any key, but only if the contents have not been updated
+   * since the snapshot {@code before}, and no update is in progress.
+   */
   void advance(HeldSnapshot before, Revision revision) {
     lock.lock();
     try {
@@ -183,7 +210,7 @@ final class CacheContents {
     }
   }
 
-  /** Adds a listener; returns null if the cache has ended. */
+  /** Adds a listener; returns null if the cache is closed or has ended. */
   @Nullable CacheNotifier listen(CacheListener listener, Executor executor) {
     CacheNotifier notifier;
     HeldSnapshot held;
@@ -203,7 +230,7 @@ final class CacheContents {
     } finally {
       lock.unlock();
     }
-    if (held != null) { // an earlier delivery could find a batch, but not yet the start
+    if (held != null) { // if woken earlier, it could deliver a batch before onStart
       notifier.wake();
     }
     return notifier;
@@ -223,14 +250,20 @@ final class CacheContents {
     notifiers.forEach(notifier -> notifier.failed(failure));
   }
 
-  /** See {@code BackgroundCodec.helpUntil}. */
+  /**
+   * If this thread opened the cache from a static initializer, runs the mirror's codec on this
+   * thread until {@code awaited} is done. See {@code BackgroundCodec.helpUntil}.
+   */
   void helpUntil(CompletableFuture<?> awaited, Duration timeout) {
     if (mirror != null) {
       mirror.codec().helpUntil(awaited, timeout);
     }
   }
 
-  /** Returns the description of a timeout, which names the codec if the contents wait for one. */
+  /**
+   * Returns the timeout message {@code timeout}. If the mirror's codec is running, appends where it
+   * is, since a blocked codec may be the cause.
+   */
   String explain(String timeout) {
     return mirror == null ? timeout : mirror.codec().explain(timeout);
   }
@@ -246,16 +279,16 @@ final class CacheContents {
   }
 
   /**
-   * Releases the contents, and notifies the listeners of the reason.
+   * Releases the contents, and tells the listeners why the cache has ended.
    *
-   * @return whether any of them has handled it
+   * @return a future that reports whether any listener has handled the end in its own {@code onEnd}
    */
   CompletableFuture<Boolean> end(CacheEnd reason) {
     CompletableFuture<Boolean> isHandled = CompletableFuture.completedFuture(false);
     for (CacheNotifier notifier : release()) {
       isHandled = isHandled.thenCombine(notifier.end(reason), Boolean::logicalOr);
     }
-    return isHandled.whenComplete((handled, failure) -> clearMirror()); // listeners read it
+    return isHandled.whenComplete((handled, failure) -> clearMirror()); // read until then
   }
 
   private void clearMirror() {

@@ -4,17 +4,25 @@ import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import java.util.List;
 
-/** Keeps another form of the contents of a cache, which is never older than they are. */
+/**
+ * A second representation of a cache's contents, such as the decoded values of a typed cache. The
+ * cache updates the mirror before it publishes a snapshot, so the mirror is never older than the
+ * cache.
+ */
 public interface CacheMirror {
   /**
-   * Called with each step of the contents, before readers can see it. The first step puts all keys.
-   * Calls are made one at a time, on a thread of the connection that may block.
+   * Applies one update of the cache, before readers of the cache can see that update. The first
+   * call has a put for every key. Calls are made one at a time, on one of the connection's threads,
+   * and may block.
    */
   void apply(List<CacheChange> changes);
 
-  /** Returns the codec that {@link #apply} waits for. */
+  /** Returns the codec that {@link #apply} runs and waits for. */
   BackgroundCodec<?> codec();
 
-  /** Releases the contents, once the cache can no longer be read. May be called again. */
+  /**
+   * Releases the mirrored contents. Called once the cache can no longer be read, possibly more than
+   * once.
+   */
   void clear();
 }

@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies one listener of a cache, at the listener's own pace. The queue of batches is limited.
- * When it is full, further batches are dropped, and the listener receives the difference after the
- * queued ones.
+ * Delivers a cache's changes to one listener, through a bounded queue, so that a slow listener
+ * delays neither the cache nor other listeners. When the queue is full, further batches are
+ * dropped. After the listener has worked through the queue, it receives one batch with the
+ * difference between the last snapshot that it knows and the latest snapshot.
  */
 final class CacheNotifier implements CacheSubscription {
   private static final Logger log = LoggerFactory.getLogger(CacheNotifier.class);
@@ -36,16 +37,16 @@ final class CacheNotifier implements CacheSubscription {
   private final CacheContents contents;
   private final CacheListener listener;
   private final SerialExecutor callbacks;
-  private final AtomicBoolean isScheduled = new AtomicBoolean(); // deliverAll has not started yet
+  private final AtomicBoolean isScheduled = new AtomicBoolean(); // deliverAll is pending
   private volatile boolean isClosed;
-  private volatile @Nullable HeldSnapshot start; // null before it is known, and once delivered
+  private volatile @Nullable HeldSnapshot start; // for onStart; null until begin and after delivery
 
-  private final ReentrantLock lock = new ReentrantLock(); // acquired after that of contents
+  private final ReentrantLock lock = new ReentrantLock(); // acquire after the lock of contents
   private final Deque<CacheBatch> waiting = new ArrayDeque<>(); // guarded by lock
   private int changes; // in the queue; guarded by lock
   private long bytes; // in the queue; guarded by lock
-  private long deliveredNumber; // of the snapshot after all queued batches; guarded by lock
-  private @Nullable HeldSnapshot lastDelivered; // base of the difference, if any; guarded by lock
+  private long deliveredNumber; // snapshot number after all queued batches; guarded by lock
+  private @Nullable HeldSnapshot lastDelivered; // base for a pending difference; guarded by lock
 
   CacheNotifier(CacheContents contents, CacheListener listener, Executor executor) {
     this.contents = contents;
@@ -72,7 +73,7 @@ final class CacheNotifier implements CacheSubscription {
     lock.lock();
     try {
       if (lastDelivered != null || after.number() <= deliveredNumber) {
-        return; // the difference includes it
+        return; // the listener gets these changes as part of a difference
       }
       long size = batch.changes().stream().mapToLong(CacheNotifier::size).sum();
       int count = batch.changes().size();
@@ -90,7 +91,10 @@ final class CacheNotifier implements CacheSubscription {
     }
   }
 
-  /** Delivers all queued batches. Must be called after each {@link #offer}, without a lock. */
+  /**
+   * Schedules the delivery of all queued batches. Must be called after each {@link #offer}, while
+   * no lock is held.
+   */
   void wake() {
     if (isScheduled.compareAndSet(false, true)) {
       callbacks.execute(this::deliverAll);
@@ -105,7 +109,7 @@ final class CacheNotifier implements CacheSubscription {
   }
 
   private void deliverAll() {
-    isScheduled.set(false); // first, so that later batches schedule another delivery
+    isScheduled.set(false); // reset first, so that later batches schedule another delivery
     HeldSnapshot first = start;
     if (first != null) {
       start = null;
@@ -126,7 +130,8 @@ final class CacheNotifier implements CacheSubscription {
   }
 
   /**
-   * Removes and returns the next queued batch. If there is none, returns the difference, if any.
+   * Removes and returns the next queued batch. If the queue is empty but batches were dropped,
+   * returns the difference that replaces them.
    */
   private Optional<CacheBatch> next() {
     HeldSnapshot from;
@@ -160,9 +165,10 @@ final class CacheNotifier implements CacheSubscription {
   }
 
   /**
-   * Notifies the listener of the end, after all queued batches.
+   * Calls the listener's {@code onEnd}, after all queued batches have been delivered.
    *
-   * @return whether the listener has handled the end itself
+   * @return a future that reports whether the listener has handled the end itself, instead of
+   *     leaving it to the default {@code onEnd}
    */
   CompletableFuture<Boolean> end(CacheEnd reason) {
     CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
@@ -171,7 +177,10 @@ final class CacheNotifier implements CacheSubscription {
     return isHandled;
   }
 
-  /** Runs a callback. {@code where} says in the warning at what it has failed. */
+  /**
+   * Runs a listener callback, and logs any exception. {@code where} supplies the part of the
+   * warning that describes the batch, if there is one.
+   */
   private void call(Runnable callback, Supplier<String> where) {
     if (isClosed) {
       return;

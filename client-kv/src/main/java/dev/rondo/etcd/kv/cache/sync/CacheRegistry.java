@@ -4,7 +4,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
 import dev.rondo.etcd.kv.cache.CacheStatus;
 
-/** The open caches of a connection, for listing them. Safe for use by multiple threads. */
+/** Tracks the open caches of a connection, so that their statuses can be listed. Thread-safe. */
 public final class CacheRegistry extends StatusRegistry<WatchedKeyCache, CacheStatus> {
 
   private CacheRegistry() {

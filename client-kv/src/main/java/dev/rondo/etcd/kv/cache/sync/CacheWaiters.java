@@ -26,16 +26,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the futures of callers that wait until a cache has reached a revision.
+ * Implements {@code awaitRevision} and {@code whenAtLeast}: completes each caller's future once the
+ * cache has reached the requested revision.
  *
- * <p>If the range does not change, the cache receives nothing that would advance its revision. So
- * while callers are waiting, this class alternates between two requests. The first is for a
- * progress notification from the server of the watch, which is cheap, but not supported by all etcd
- * versions. The second reads whether the range has changed since the latest snapshot. Safe for use
- * by multiple threads: all state is accessed only by tasks that run one at a time.
+ * <p>If nothing in the range changes, the watch delivers nothing that would advance the cache's
+ * revision. So while callers are waiting, this class alternates between two requests. First it asks
+ * for a progress notification on the watch, which is cheap, but which not all etcd versions
+ * support. Then it sends a read that checks whether the range has changed since the latest
+ * snapshot.
+ *
+ * <p>Thread-safe: the non-volatile state is confined to a {@link TaskLoop}.
  */
 final class CacheWaiters {
-  /** etcd loads the whole range for a read, which a watch that is only late makes needless. */
+  /**
+   * The extra delay before the read that checks for changes, for each 1,000 cached keys. That read
+   * makes etcd load the whole range, which is wasted work if the watch is merely a little late. So
+   * the larger the range, the more time the watch gets.
+   */
   private static final Duration READ_DELAY_PER_1000_KEYS = Duration.ofMillis(10);
 
   private record Waiter(Revision revision, OperationFuture<CacheSnapshot> future) {}
@@ -48,10 +55,10 @@ final class CacheWaiters {
   private final Backoff backoff;
 
   private final Queue<Waiter> waiting = new PriorityQueue<>(Comparator.comparing(Waiter::revision));
-  private final AtomicInteger unfinished = new AtomicInteger(); // waiters, queued or not
-  private volatile int loadedEpoch; // of the store, when the contents were last loaded
+  private final AtomicInteger unfinished = new AtomicInteger(); // waiters, even if not yet queued
+  private volatile int loadedEpoch; // the store's epoch at the last load
   private @Nullable Timer progressTimer; // for the next request
-  private boolean isReadNext; // instead of a progress request
+  private boolean isReadNext; // whether the next request is a read, not a progress request
   private @Nullable CompletableFuture<Revision> read; // in flight
   private @Nullable Throwable lastFailure; // of the last read; null if it succeeded
   private @Nullable Supplier<EtcdException> end;
@@ -81,21 +88,22 @@ final class CacheWaiters {
             "cache", WriteOutcome.NOT_APPLIED, calls.scheduler(), completion);
     Waiter waiter = new Waiter(revision, future);
     future.onAbandoned(() -> tasks.execute(() -> remove(waiter)));
-    unfinished.incrementAndGet(); // before add() checks the contents again
+    unfinished.incrementAndGet(); // must precede add()'s check, or a wake() could be lost
     var unused = future.whenComplete((reached, failure) -> unfinished.decrementAndGet());
     tasks.execute(() -> add(waiter));
     return future;
   }
 
   /**
-   * Returns the latest snapshot, unless its store was replaced. The response to the caller's own
-   * write may show that before the watch hears of it.
+   * Returns the latest snapshot; null if there is none, or if etcd's store has been replaced since
+   * it was loaded. This method also checks the connection's store epoch, because the response to
+   * the caller's own write can reveal a replaced store before the watch notices it.
    */
   @Nullable HeldSnapshot current() {
     return loadedEpoch == calls.history().latest().epoch() ? contents.current() : null;
   }
 
-  /** Called when the whole range was loaded. */
+  /** Records the store's current epoch. Called when the whole range has been loaded. */
   void loaded() {
     loadedEpoch = calls.history().latest().epoch();
   }
@@ -164,8 +172,8 @@ final class CacheWaiters {
   }
 
   /**
-   * Reads whether the range has changed since {@code now}. If not, the cache advances; otherwise
-   * the changes arrive through the watch.
+   * Asks etcd whether the range has changed since the snapshot {@code now}. If it has not, the
+   * cache advances to etcd's revision. If it has, the watch will deliver the changes.
    */
   private void read(HeldSnapshot now) {
     CompletableFuture<Revision> asked = range.unchangedUntil(now.revision(), now.keys().size());
@@ -227,7 +235,7 @@ final class CacheWaiters {
     }
   }
 
-  /** Called when the cache is over. Fails all waiting callers, and all later ones. */
+  /** Fails all current and future waiters. Called when the cache is closed or has ended. */
   void end(Supplier<EtcdException> reason) {
     tasks.executeInline(
         () -> {

@@ -16,17 +16,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** A snapshot whose keys share their unchanged parts with the snapshots before and after it. */
+/**
+ * The implementation of {@link CacheSnapshot}. The keys are in a persistent tree, which shares its
+ * unchanged nodes with earlier and later snapshots.
+ */
 final class HeldSnapshot implements CacheSnapshot {
   private final TreePMap<Bytes, KeyValue> keys;
   private final long bytes;
   private final Revision revision;
-  private final long number; // orders snapshots, because revisions may go back
+  private final long number; // orders snapshots; revisions can go back after a restore
 
   /**
-   * Creates a first snapshot.
+   * Creates a snapshot from a freshly loaded range, with the {@link #number} 0.
    *
-   * @param bytes the {@linkplain RangeReader#size size} of all keys and values
+   * @param bytes the total {@linkplain RangeReader#size size} of all keys and values
    */
   HeldSnapshot(TreePMap<Bytes, KeyValue> keys, long bytes, Revision revision) {
     this(keys, bytes, revision, 0);
@@ -44,15 +47,16 @@ final class HeldSnapshot implements CacheSnapshot {
     return new HeldSnapshot(keys, bytes, later, number);
   }
 
-  /** Returns this snapshot as the one that follows {@code before}. */
+  /** Returns a copy of this snapshot that is numbered as the successor of {@code before}. */
   HeldSnapshot after(HeldSnapshot before) {
     return new HeldSnapshot(keys, bytes, revision, before.number + 1);
   }
 
   /**
-   * Returns the snapshot after these events. Ignores those that this snapshot already has.
+   * Returns the snapshot that results from applying {@code events}. Events that this snapshot
+   * already includes are ignored.
    *
-   * @param changes receives what the other events changed
+   * @param changes an output list, to which the changes made by the applied events are added
    */
   HeldSnapshot with(List<WatchEvent> events, List<CacheChange> changes) {
     TreePMap<Bytes, KeyValue> after = keys;
@@ -78,7 +82,10 @@ final class HeldSnapshot implements CacheSnapshot {
     return new HeldSnapshot(after, size, last, number + 1);
   }
 
-  /** Returns how many changes led to this snapshot. */
+  /**
+   * Returns the sequence number of this snapshot. It increases with each reload and each applied
+   * list of events, but not when only the revision advances.
+   */
   long number() {
     return number;
   }
@@ -92,7 +99,7 @@ final class HeldSnapshot implements CacheSnapshot {
     return bytes;
   }
 
-  /** Returns the changes since {@code before}, in key order. */
+  /** Returns the net changes that lead from {@code before} to this snapshot, in key order. */
   List<CacheChange> since(HeldSnapshot before) {
     List<CacheChange> changes = new ArrayList<>();
     Iterator<KeyValue> rest = before.keys.values().iterator();

@@ -8,10 +8,11 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The map that users see. It returns null for the first and last entry of an empty map, where the
- * map of pcollections throws an exception.
+ * The map that {@code CacheSnapshot.map()} returns. It wraps the PCollections map, whose {@code
+ * firstEntry} and {@code lastEntry} throw an exception if the map is empty. This wrapper and its
+ * views return null instead, as {@link NavigableMap} specifies.
  */
-@SuppressWarnings("NullAway") // Guava's class is for maps with null keys, too
+@SuppressWarnings("NullAway") // Guava's class also supports maps with null keys
 final class SnapshotMap extends ForwardingNavigableMap<Bytes, KeyValue> {
   private final NavigableMap<Bytes, KeyValue> map;
 

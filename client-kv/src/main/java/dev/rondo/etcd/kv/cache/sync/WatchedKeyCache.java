@@ -47,8 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link KeyCache} that listens to one watch. The watch begins with the contents of the range,
- * and delivers them again if it missed changes.
+ * The implementation of {@link KeyCache}, as a listener on a single watch. The cache does not load
+ * its range itself. The watch first delivers the current contents of the range and then the
+ * changes, and it delivers the contents again whenever it has missed changes.
  */
 public final class WatchedKeyCache implements KeyCache {
   private static final Logger log = LoggerFactory.getLogger(WatchedKeyCache.class);
@@ -77,7 +78,8 @@ public final class WatchedKeyCache implements KeyCache {
     this.range = range;
     this.options = options;
     Calls background = calls.background();
-    // a large buffer lets large ranges arrive in few pages; its limit in bytes stays
+    // A high event limit lets a large range arrive in few pages. The buffer's byte limit still
+    // applies.
     var how =
         WatchOptions.of(
             watched -> watched.currentFirst().progressNotify().bufferEvents(MAX_BUFFERED_EVENTS));
@@ -87,8 +89,8 @@ public final class WatchedKeyCache implements KeyCache {
   }
 
   /**
-   * Starts the cache. The future completes when the range is loaded and watched, or at once if the
-   * cache keeps trying.
+   * Starts the cache. The future completes when the range has been loaded and is being watched, or
+   * immediately if {@code keepTrying} is set.
    */
   public CompletableFuture<KeyCache> start() {
     var started =
@@ -136,14 +138,18 @@ public final class WatchedKeyCache implements KeyCache {
         : EtcdException.of(code, WriteOutcome.NOT_APPLIED, "cache", known.reason(), known);
   }
 
-  /** Returns whether this cache has the connection of {@code others}, and this namespace. */
+  /**
+   * Returns whether this cache uses the same connection as {@code others}, and the namespace {@code
+   * names}.
+   */
   public boolean isOf(Calls others, Namespace names) {
     return calls.history().equals(others.history())
         && namespace.addPrefix(range).equals(names.addPrefix(range));
   }
 
   /**
-   * Returns the contents; empty if the cache has ended, or they are of a store that was replaced.
+   * Returns the current snapshot. The result is empty if the cache is not loaded, is closed or has
+   * ended, or if etcd's store has been replaced since the snapshot was loaded.
    */
   public Optional<CacheSnapshot> currentSnapshot() {
     return Optional.ofNullable(waiters.current());
@@ -180,8 +186,8 @@ public final class WatchedKeyCache implements KeyCache {
   }
 
   /**
-   * Returns why the cache cannot be read. Each caller gets a new exception, with its own stack
-   * trace.
+   * Returns the exception that explains why the cache cannot be read. Each call creates a new
+   * exception, so that each caller gets its own stack trace.
    */
   private EtcdException reason() {
     CacheEnd reason = end;
@@ -261,7 +267,7 @@ public final class WatchedKeyCache implements KeyCache {
     AtomicReference<CacheState> last = new AtomicReference<>(state());
     return watch.onStateChange(
         ofWatch -> {
-          // a cache that ends by itself closes its watch
+          // A cache that ends closes its watch, so a closed watch can also mean ENDED.
           CacheState next =
               ofWatch == WatchState.CLOSED && end != null
                   ? CacheState.ENDED
@@ -306,10 +312,13 @@ public final class WatchedKeyCache implements KeyCache {
     return "KeyCache[" + state() + ", " + contents.latest() + "]";
   }
 
-  /** Applies what the watch delivers. The watch waits for it. */
+  /**
+   * Applies the watch's pages and events to the contents. The watch delivers the next batch only
+   * after this listener has returned.
+   */
   private final class ContentsListener implements RevisionListener {
-    private SortedMap<Bytes, KeyValue> loaded = new TreeMap<>(); // pages, until the last one
-    private long bytes; // of the loaded keys and values
+    private SortedMap<Bytes, KeyValue> loaded = new TreeMap<>(); // pages of the current load
+    private long bytes; // total size of the keys and values in loaded
 
     @Override
     public void onBatch(WatchBatch batch) {
@@ -363,12 +372,12 @@ public final class WatchedKeyCache implements KeyCache {
 
     @Override
     public void onFailure(EtcdException failure) {
-      // The connection logs outages itself.
+      // Transient failures are not logged here, because the connection logs outages itself.
       if (!failure.code().isTransient() && failure.code() != Code.CLOSED) {
         log.warn(
             "the cache of %s cannot read or watch its range, and keeps trying: %s"
                 .formatted(namespace.addPrefix(range), failure.getMessage()),
-            failure.code() == Code.CANCELLED ? failure.getCause() : null); // from an interceptor
+            failure.code() == Code.CANCELLED ? failure.getCause() : null); // interceptor's error
       }
       contents.failed(failure);
     }
@@ -395,7 +404,8 @@ public final class WatchedKeyCache implements KeyCache {
       end = reason;
       watch.close();
       CacheRegistry.of(calls).remove(WatchedKeyCache.this);
-      // If the cache was never handed out, its creation has thrown the reason.
+      // Warn only if the application has received the cache. Otherwise, the call that opens the
+      // cache reports the reason as an exception.
       var unused =
           contents
               .end(reason)

@@ -1,11 +1,13 @@
 /**
- * Keeps caches up to date with the cluster: loads their ranges, then watches them. Not for users.
+ * The internal implementation of caches, which loads a range and then keeps it up to date with a
+ * watch.
  *
  * <p>Start with {@link dev.rondo.etcd.kv.cache.sync.WatchedKeyCache}.
  *
- * <p>{@code CacheContents} has the snapshots, {@code CacheNotifier} calls the listeners, and {@code
- * CacheWaiters} serves callers that wait for a revision. A typed cache keeps its values in a {@code
- * CacheMirror}. See {@code docs/decisions/cache.md}.
+ * <p>{@code CacheContents} holds the latest snapshot, {@code CacheNotifier} calls a listener, and
+ * {@code CacheWaiters} serves callers that wait for a revision. A typed cache keeps its decoded
+ * values in a {@code CacheMirror}. For the reasons behind the design, see {@code
+ * docs/decisions/cache.md}.
  */
 @NullMarked
 package dev.rondo.etcd.kv.cache.sync;

@@ -10,28 +10,31 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets the transactions of one connection that conflict take turns, in the order in which they
- * asked. Otherwise all of them would commit, and all but one would fail. Safe for use by many
- * threads.
+ * Makes conflicting transactions of the same connection take turns, in the order in which they
+ * asked for a turn. Otherwise they would all try to commit at the same time, and all but one would
+ * fail. Transactions that do not conflict do not wait for each other. Thread-safe.
  *
- * <p>Turns only save work. It is the comparisons of a commit that keep it correct.
+ * <p>Turns are only an optimization. Correctness depends solely on the comparisons in each commit.
  */
 final class CommitTurns {
-  /** A turn ends after this time, so that code that blocks does not hold up the others for long. */
+  /**
+   * The maximum length of a turn. The limit keeps a transaction function that blocks from delaying
+   * the waiting transactions for long.
+   */
   private static final Duration MAX_TURN = Duration.ofSeconds(1);
 
   private final Scheduler scheduler;
 
   // guarded by this
-  private final NavigableMap<Long, Turn> turns = new TreeMap<>(); // that have not ended, by number
+  private final NavigableMap<Long, Turn> turns = new TreeMap<>(); // waiting or running
   private long asked;
 
-  /** The place of one transaction. */
+  /** One transaction's place in the queue. */
   static final class Turn {
     private final long number;
     private final Footprint footprint;
     private final List<Turn> followers =
-        new ArrayList<>(); // that wait for this one; guarded as all turns
+        new ArrayList<>(); // turns waiting for this one; guarded by the CommitTurns
     private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
@@ -44,7 +47,7 @@ final class CommitTurns {
       return begun.isDone() && !ended.isDone();
     }
 
-    /** Returns a future that completes when the turn begins, on any thread. */
+    /** Returns a future that completes when the turn begins. It may complete on any thread. */
     CompletableFuture<Boolean> begun() {
       return begun;
     }
@@ -58,7 +61,10 @@ final class CommitTurns {
     return calls.shared(CommitTurns.class, () -> new CommitTurns(calls.scheduler()));
   }
 
-  /** Returns a turn that has begun, unless an earlier one conflicts with it. */
+  /**
+   * Requests a turn. The turn begins immediately, unless it conflicts with an earlier turn that has
+   * not ended.
+   */
   Turn ask(Footprint footprint) {
     Turn turn;
     boolean isFree;
@@ -73,7 +79,7 @@ final class CommitTurns {
     return turn;
   }
 
-  /** Ends a turn, or the wait for it. Ending it again does nothing. */
+  /** Ends a turn, or withdraws it if it is still waiting. Calling this again has no effect. */
   void end(Turn turn) {
     List<Turn> free = new ArrayList<>();
     synchronized (this) {
@@ -90,8 +96,9 @@ final class CommitTurns {
   }
 
   /**
-   * Has a turn wait for the last earlier one that conflicts with it; returns false if there is
-   * none. So the end of a turn concerns few others, however long the queue is.
+   * Makes {@code turn} wait for the most recent earlier turn that conflicts with it, and returns
+   * false if there is none. Because each turn waits for only one other turn, ending a turn has to
+   * recheck only a few others, however long the queue is.
    */
   private boolean follow(Turn turn) {
     for (Turn earlier : turns.headMap(turn.number, false).descendingMap().values()) {
@@ -104,7 +111,8 @@ final class CommitTurns {
   }
 
   private void begin(Turn turn) {
-    // A close drops the timer, but ends the transaction at its next call.
+    // Closing the connection discards this timer. The turn still ends, because the transaction then
+    // fails at its next request.
     scheduler.unlessDone(turn.ended, MAX_TURN.toNanos(), () -> end(turn));
     turn.begun.complete(true);
   }

@@ -1,8 +1,14 @@
 package dev.rondo.etcd.kv.transact.run;
 
-/** The keys that a run has read and written, by their names in the whole store. */
+/**
+ * The keys that one run of a transaction has read and written. The keys include the namespace
+ * prefix, so that transactions from different namespaces can be compared.
+ */
 record Footprint(KeyRangeSet reads, KeyRangeSet writes) {
-  /** Returns whether the commit of one run makes that of the other one fail. */
+  /**
+   * Returns whether either run writes a key that the other has read, so that committing the writer
+   * first would make the reader's commit fail.
+   */
   boolean conflictsWith(Footprint other) {
     return writes.overlaps(other.reads) || other.writes.overlaps(reads);
   }

@@ -14,7 +14,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Ranges of keys, of which none lies within another. */
+/**
+ * A set of key ranges. Ranges may overlap, but a range that lies entirely within another is
+ * dropped.
+ */
 final class KeyRangeSet {
   private final NavigableMap<Bytes, KeyRange> byStart = new TreeMap<>();
 
@@ -35,7 +38,7 @@ final class KeyRangeSet {
     return nearest != null && isWithin(range, nearest.getValue());
   }
 
-  /** Returns whether a key can be in both sets. */
+  /** Returns whether any range in this set overlaps a range in {@code other}. */
   boolean overlaps(KeyRangeSet other) {
     for (KeyRange range : byStart.values()) {
       if (overlaps(range, other.byStart.floorEntry(range.start()))
@@ -50,7 +53,7 @@ final class KeyRangeSet {
     return neighbour != null && KeyRanges.overlap(range, neighbour.getValue());
   }
 
-  /** Returns the same ranges by their names in the whole store. */
+  /** Returns a copy in which all ranges include the namespace prefix. */
   KeyRangeSet withPrefix(Namespace namespace) {
     KeyRangeSet whole = new KeyRangeSet();
     byStart.values().forEach(range -> whole.add(namespace.addPrefix(range)));
@@ -65,10 +68,13 @@ final class KeyRangeSet {
     return KeyRanges.minus(inner, outer).isEmpty();
   }
 
-  /** Returns the parts of a range between some keys, which are in it and in order. */
+  /**
+   * Splits a range around {@code keys}, and returns the parts that remain. The keys must be in the
+   * range, and sorted.
+   */
   static List<KeyRange> without(KeyRange range, Collection<KeyValue> keys) {
     List<KeyRange> parts = new ArrayList<>(List.of(range));
-    for (KeyValue kv : keys) { // each is in the last part
+    for (KeyValue kv : keys) { // sorted, so each key lies in the last part
       KeyRange last = parts.remove(parts.size() - 1);
       parts.addAll(KeyRanges.minus(last, KeyRange.key(kv.key())));
     }
@@ -85,7 +91,10 @@ final class KeyRangeSet {
         : keys.subMap(range.start(), true, range.end(), false);
   }
 
-  /** Returns the part of a range about which a read with a limit says everything. */
+  /**
+   * Returns the part of a range that a read with a limit has covered completely. If the read
+   * reached its limit, that part ends with the last key found. Otherwise it is the whole range.
+   */
   static KeyRange partRead(KeyRange range, List<KeyValue> found, long limit) {
     if (range.isSingleKey() || found.size() < limit) {
       return range;

@@ -15,17 +15,21 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What one run has read from the store, and so must be unchanged at its commit. */
+/**
+ * Records the keys and ranges that one run of a transaction has read, and builds the comparisons
+ * with which the commit checks that they have not changed.
+ */
 final class ReadSet {
   private final KeyRangeSet ranges = new KeyRangeSet();
-  private final NavigableMap<Bytes, KeyValue> stored = new TreeMap<>(); // all keys in the ranges
-  private final NavigableMap<Bytes, KeyValue> seen = new TreeMap<>(); // not hidden by own writes
+  private final NavigableMap<Bytes, KeyValue> stored = new TreeMap<>(); // all keys in ranges
+  private final NavigableMap<Bytes, KeyValue> seen = new TreeMap<>(); // not overwritten first
 
   /**
-   * Adds a range.
+   * Records that a range has been read.
    *
-   * @param keys all stored keys in it, and perhaps others
-   * @param isSeen false for those that the run had replaced before
+   * @param keys all keys that etcd has in the range; keys outside the range are ignored
+   * @param isSeen false for a key that the run had already put or deleted, so that it never saw the
+   *     stored value
    */
   void add(KeyRange range, List<KeyValue> keys, Predicate<KeyValue> isSeen) {
     ranges.add(range);
@@ -43,14 +47,15 @@ final class ReadSet {
     return ranges;
   }
 
-  /** Returns the keys that were read one by one. */
+  /** Returns the keys that were read individually, rather than as part of a range. */
   List<Bytes> singleKeys() {
     return ranges.ranges().stream().filter(KeyRange::isSingleKey).map(KeyRange::start).toList();
   }
 
   /**
-   * Returns comparisons that hold only if the ranges have the same keys, with the same mod
-   * revisions: one for each key, and one for each gap between them.
+   * Returns comparisons that hold only if the ranges still contain exactly the same keys, with the
+   * same mod revisions. There is one comparison for each key, and one for each gap between keys,
+   * which detects new keys.
    */
   List<Compare> exactCompares(Namespace namespace) {
     List<Compare> compares = unchanged(stored, namespace);
@@ -63,8 +68,10 @@ final class ReadSet {
   }
 
   /**
-   * Returns fewer comparisons: one for each key, and one for each range, which finds the keys that
-   * are newer than {@code revision}. They miss a deleted key that a restore has brought back.
+   * Returns a shorter list of comparisons, for when {@link #exactCompares} would exceed the
+   * operation limit. There is one comparison for each key that the run has seen, and one for each
+   * range, which detects keys that are newer than {@code revision}. These comparisons miss one
+   * case: a deleted key that has reappeared because etcd was restored from a backup.
    */
   List<Compare> fewerCompares(Namespace namespace, Revision revision) {
     List<Compare> compares = unchanged(seen, namespace);

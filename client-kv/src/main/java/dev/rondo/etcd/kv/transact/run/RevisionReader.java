@@ -26,8 +26,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the store at one revision, that of a cache or of the first response, and keeps what it has
- * read.
+ * Performs the reads of one transaction run, all at the same revision. That revision comes from the
+ * cache that the run reads from, or else from the first response. Results are kept, so that reading
+ * the same keys again needs no request.
  */
 final class RevisionReader {
   private static final Rpc<RangeRequest, RangeResponse> GET =
@@ -50,18 +51,25 @@ final class RevisionReader {
   }
 
   /**
-   * Returns whether a call has failed because its revision was compacted, or undone by a restore.
+   * Returns whether a request failed because its revision no longer exists: the revision was
+   * compacted, or etcd was restored to an earlier state.
    */
   static boolean isRevisionGone(EtcdException failure) {
     return failure.code() == Code.COMPACTED || failure.code() == Code.FUTURE_REVISION;
   }
 
-  /** Returns the revision of all reads; {@link Revision#NONE} before the first. */
+  /**
+   * Returns the revision at which all reads are made; {@link Revision#NONE} until it has been
+   * chosen.
+   */
   Revision revision() {
     return revision;
   }
 
-  /** Reads a range from a snapshot from now on, unless the revision is already chosen. */
+  /**
+   * Serves all later reads within {@code range} from a cache snapshot, and adopts the snapshot's
+   * revision. Does nothing if a revision has already been chosen.
+   */
   void useCache(KeyRange range, CacheSnapshot snapshot) {
     if (revision.equals(Revision.NONE)) {
       revision = snapshot.revision();
@@ -74,10 +82,11 @@ final class RevisionReader {
   }
 
   /**
-   * Returns an operation that etcd refuses unless it has the revision of the reads, which a
-   * restored store has not. It is nested, because only then do all members refuse it alike.
+   * Returns an operation that makes the commit fail if etcd has been restored to a state before the
+   * revision of the reads. The operation is a get at that revision, which such a store rejects. The
+   * get is in a nested transaction, because only then do all members reject it consistently.
    *
-   * @param key any key that the user may read
+   * @param key any key that the user has permission to read
    */
   RequestOp revisionCheck(Bytes key) {
     RequestOp.Builder check = RequestOp.newBuilder();
@@ -88,7 +97,9 @@ final class RevisionReader {
     return check.build();
   }
 
-  /** Returns the first keys in a range. */
+  /**
+   * Returns the first {@code limit} keys in a range, from the cache or an earlier read if possible.
+   */
   List<KeyValue> read(KeyRange range, long limit) {
     NavigableMap<Bytes, KeyValue> local = localCopy(range);
     if (local != null) {
@@ -114,7 +125,7 @@ final class RevisionReader {
         }
       }
     } catch (EtcdException e) {
-      if (e.code() != Code.RESPONSE_TOO_LARGE) { // else they are read one by one
+      if (e.code() != Code.RESPONSE_TOO_LARGE) { // if too large, get reads them one by one
         throw e;
       }
     }
@@ -133,7 +144,10 @@ final class RevisionReader {
     keys.forEach(loadedRanges::add);
   }
 
-  /** Returns a map that has all keys of a range; null if that takes a call. */
+  /**
+   * Returns a map in memory that contains all keys of {@code range}; null if the range has to be
+   * read from etcd.
+   */
   private @Nullable NavigableMap<Bytes, KeyValue> localCopy(KeyRange range) {
     if (cached != null && KeyRangeSet.isWithin(range, cached.range())) {
       return cached.snapshot().map();

@@ -11,19 +11,22 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /**
- * Limits the threads that the asynchronous transactions of one connection occupy in each executor.
- * The others wait without a thread. Safe for use by many threads.
+ * Limits the number of threads that a connection's asynchronous transactions occupy, to {@link
+ * #MAX_RUNS} for each executor. Further transactions wait in a queue without occupying a thread.
+ * Thread-safe.
  */
 final class RunQueue {
   static final int MAX_RUNS = 64;
 
-  // guarded by this; empty for the executor of the connection
+  // Guarded by this. An empty key stands for the connection's own executor.
   private final Map<Optional<Executor>, ExecutorLoad> loads = new HashMap<>();
 
   /**
-   * The executors of one transaction.
+   * The two executors through which one transaction submits its runs.
    *
-   * @param inTurn for the run when its turn has begun, which goes first because others wait for it
+   * @param first for the first run, which joins the back of the queue
+   * @param inTurn for the run after the transaction's commit turn has begun. That run joins the
+   *     front of the queue, because other transactions are waiting for it.
    */
   record RunExecutors(Executor first, Executor inTurn) {}
 
@@ -36,7 +39,7 @@ final class RunQueue {
     return calls.shared(RunQueue.class, RunQueue::new);
   }
 
-  /** Returns the executors that share the limit of the executor of {@code calls}. */
+  /** Returns executors that run tasks on the executor of {@code calls}, subject to its limit. */
   RunExecutors executorsFor(Calls calls) {
     return new RunExecutors(
         task -> submit(calls, task, Deque::addLast), task -> submit(calls, task, Deque::addFirst));

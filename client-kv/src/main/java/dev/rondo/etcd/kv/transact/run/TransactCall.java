@@ -23,10 +23,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code transact}: runs the code and commits its writes, until there is no conflict.
+ * One call of {@code transact}. It runs the application's function and tries to commit the writes,
+ * and repeats both after each conflict until the timeout expires. Each attempt is a {@link
+ * TransactionRun}.
  */
 public final class TransactCall<T extends @Nullable Object> {
-  /** The call whose code runs on this thread. It may wait for a call that it makes. */
+  /**
+   * The call whose function is running on this thread, used to detect nested calls. The outer
+   * function may wait for a nested call, so the nested call must not be queued behind the outer
+   * one.
+   */
   private static final ThreadLocal<TransactCall<?>> RUNNING = new ThreadLocal<>();
 
   private final TransactScope scope;
@@ -34,13 +40,13 @@ public final class TransactCall<T extends @Nullable Object> {
   private final Function<Transaction, T> code;
   private final TransactSteps steps;
   private final CommitTurns turns;
-  private final boolean isNested; // made by the code of another call
-  private final boolean isInOuterTurn; // then it must not wait for the end of that turn
-  private volatile boolean mayBeApplied; // from before a commit until its conflict
-  private volatile CommitTurns.@Nullable Turn turn; // from the first run that writes
-  private @Nullable List<Bytes> likelyKeys; // of the previous run; used by one thread at a time
+  private final boolean isNested; // started by the function of another transact call
+  private final boolean isInOuterTurn; // an outer call has a turn; waiting for it would block both
+  private volatile boolean mayBeApplied; // set before a commit, cleared if it conflicts
+  private volatile CommitTurns.@Nullable Turn turn; // null until a run wants to commit
+  private @Nullable List<Bytes> likelyKeys; // read by the previous run; one thread at a time
 
-  /** Creates a call, whose timeout begins now. */
+  /** Creates a call, and starts its timeout. */
   private TransactCall(TransactScope scope, Function<Transaction, T> code) {
     this.scope = scope;
     this.calls = scope.calls();
@@ -52,7 +58,7 @@ public final class TransactCall<T extends @Nullable Object> {
     this.isInOuterTurn = outer != null && outer.isInTurn();
   }
 
-  /** Makes the call on this thread. */
+  /** Runs a transaction on the calling thread. */
   public static <T extends @Nullable Object> TransactResult<T> run(
       TransactScope scope, Function<Transaction, T> code) {
     return scope
@@ -87,7 +93,10 @@ public final class TransactCall<T extends @Nullable Object> {
     }
   }
 
-  /** Makes the call on the application's executor. Ending the future cancels the call. */
+  /**
+   * Runs a transaction on the application's executor. Cancelling or completing the returned future
+   * cancels the transaction.
+   */
   public static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> start(
       TransactScope scope, Function<Transaction, T> code, Function<TransactResult<T>, R> result) {
     return scope
@@ -116,7 +125,11 @@ public final class TransactCall<T extends @Nullable Object> {
     return future;
   }
 
-  /** Goes on until the end of the call, or until it has to wait for its turn. */
+  /**
+   * The task of an asynchronous call. It runs the transaction until the call is finished or has to
+   * wait for its commit turn. In the second case, it releases the thread and is submitted again
+   * when the turn begins.
+   */
   private final class AsyncRuns<R extends @Nullable Object> implements Runnable {
     private final OperationFuture<R> future;
     private final Function<TransactResult<T>, R> result;
@@ -147,7 +160,7 @@ public final class TransactCall<T extends @Nullable Object> {
         if (committed.isPresent()) {
           R value = result.apply(committed.get());
           end(value, null);
-        } else { // a caller that gives up ends the wait, too
+        } else { // wait for the turn, or until the future is cancelled or times out
           var unused =
               CompletableFuture.anyOf(turnBegun(), future)
                   .whenComplete((first, failure) -> inTurn.execute(this));
@@ -159,14 +172,15 @@ public final class TransactCall<T extends @Nullable Object> {
 
     private void end(@Nullable R value, @Nullable Throwable failure) {
       endTurn();
-      future.end(value, failure); // in a task of its own: its callbacks must not count as a run
+      future.end(value, failure); // callbacks run in a separate task, outside RunQueue's limit
       onEnd.run();
     }
   }
 
   /**
-   * Ends the wait for code that blocks. A commit in flight reports its own outcome, and a later one
-   * finds the deadline expired.
+   * Fails the future at the deadline, so that the caller does not keep waiting for a function that
+   * blocks. If a commit is in flight, this method does nothing, because the commit reports its own
+   * outcome. No commit can be sent afterwards, because each commit first checks the deadline.
    */
   private void failAtDeadline(OperationFuture<?> future) {
     if (!mayBeApplied) {
@@ -174,7 +188,10 @@ public final class TransactCall<T extends @Nullable Object> {
     }
   }
 
-  /** Returns the result of the call; empty if it has to wait for its turn. */
+  /**
+   * Runs the function and commits, and repeats after conflicts. Returns the result, or empty if the
+   * call must first wait for its commit turn.
+   */
   private Optional<TransactResult<T>> runUntilCommitted() {
     while (true) {
       List<Bytes> previous = likelyKeys;
@@ -204,7 +221,7 @@ public final class TransactCall<T extends @Nullable Object> {
         }
       }
       steps.conflicted();
-      if (!run.usesCache()) { // an outdated cache is no sign of contention
+      if (!run.usesCache()) { // an outdated cache does not indicate contention
         steps.backOff();
       }
     }
@@ -229,7 +246,10 @@ public final class TransactCall<T extends @Nullable Object> {
     return isInOuterTurn || (own != null && own.isRunning());
   }
 
-  /** A call asks once, and keeps its turn through conflicts with other connections. */
+  /**
+   * Returns whether this call may commit now. A call requests a turn only once, and keeps that turn
+   * while it retries after conflicts with other connections.
+   */
   private boolean hasTurn(TransactionRun run) {
     if (isInOuterTurn) {
       return true;
@@ -253,7 +273,7 @@ public final class TransactCall<T extends @Nullable Object> {
     }
   }
 
-  /** Returns the revision of the commit; empty after a conflict. */
+  /** Sends the commit, and returns its revision; empty if there was a conflict. */
   private Optional<Revision> commit(TxnRequest request) {
     steps.requireTimeToCommit();
     mayBeApplied = true;

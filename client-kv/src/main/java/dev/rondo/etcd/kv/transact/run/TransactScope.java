@@ -12,32 +12,41 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a client's transactions go by.
+ * The parts of a {@code KvClient} that its transactions need: the connection and call settings, the
+ * namespace, and the guards.
  *
- * @param deleteRequest makes the request that deletes a range of the namespace
+ * @param deleteRequest builds the delete request for a range that is given without the namespace
+ *     prefix
  */
 public record TransactScope(
     Calls calls,
     Namespace namespace,
     Guards guards,
     Function<KeyRange, DeleteRangeRequest> deleteRequest) {
-  /** The mark of an exactly-once write, and the nesting of its comparison. */
+  /**
+   * The number of operations that {@code exactlyOnce} takes from the limit: one for the put to the
+   * slot, and one for nesting the slot's comparison.
+   */
   private static final int SLOT_OPERATIONS = 2;
 
-  /** Returns the same scope with other calls. */
+  /** Returns a copy of this scope that sends its requests through {@code others}. */
   TransactScope with(Calls others) {
     return new TransactScope(others, namespace, guards, deleteRequest);
   }
 
-  /** Returns how many comparisons a commit may have, and how many writes. */
+  /**
+   * Returns the maximum number of comparisons in a commit, which is also the maximum number of
+   * writes.
+   */
   int commitLimit() {
     int slot = calls.settings().isExactlyOnce() ? SLOT_OPERATIONS : 0;
     return calls.writeSettings().maxTxnOps() - guards.compares().size() - slot;
   }
 
   /**
-   * Returns the parts of a range before and after the slots. Each exactly-once write of any client
-   * changes one, so a transaction that compared them would hardly ever commit.
+   * Returns the parts of a range that lie before and after the slots. Every exactly-once write by
+   * any client changes a slot, so a transaction that compared the slots would almost always
+   * conflict.
    */
   List<KeyRange> withoutSlots(KeyRange range) {
     KeyRange whole = namespace.addPrefix(range);

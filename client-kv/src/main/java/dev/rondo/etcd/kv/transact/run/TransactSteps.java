@@ -20,33 +20,45 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls and pauses of one transaction, within one deadline. One thread makes them, and any
- * other may cancel them.
+ * Performs the blocking steps of one {@code transact} call (requests, backoffs, and the wait for a
+ * commit turn) within the call's deadline. One thread at a time performs the steps, and any other
+ * thread may cancel them.
  */
 final class TransactSteps {
   static final String OPERATION = "transact";
 
-  /** With longer pauses, a transaction that has lost a few times would starve. */
+  /**
+   * The maximum backoff after a conflict. With longer backoffs, a transaction that has had a few
+   * conflicts would starve.
+   */
   private static final Duration MAX_BACKOFF = Duration.ofMillis(100);
 
+  /** The upper limit for {@link #commitTime}, which is otherwise 5% of the timeout. */
   private static final Duration MAX_COMMIT_TIME = Duration.ofMillis(500);
 
   private final Calls calls;
   private final SharedDeadline deadline;
 
-  /** In nanoseconds. A commit that is sent with less time left is likely to end unknown. */
+  /**
+   * The time that must be left for a commit to be sent, in nanoseconds. A commit that is sent with
+   * less time left is likely to time out with an unknown outcome.
+   */
   private final long commitTime;
 
   private final Backoff backoff;
   private final AtomicInteger conflicts = new AtomicInteger();
-  private volatile boolean isQueued; // for a thread
+  private volatile boolean isQueued; // waiting for a thread
 
-  /** Nobody ends the first one. That of an asynchronous call replaces it before the first step. */
+  /**
+   * The caller's future; when it is cancelled, so is the current request. A blocking call keeps the
+   * initial placeholder, which never completes. An asynchronous call replaces the placeholder
+   * before its first step.
+   */
   private OperationFuture<?> caller;
 
   TransactSteps(Calls calls) {
-    // The blind retry of an applied commit would look like a conflict, and the code would run
-    // again.
+    // Turn off idempotent. If a commit was applied but its response was lost, a retry would look
+    // like a conflict, and the function would run and take effect a second time.
     this.calls = calls.followUp().with(calls.settings().with(call -> call.idempotent(false)));
     long timeout = Timer.nanos(calls.settings().timeout());
     this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
@@ -55,20 +67,21 @@ final class TransactSteps {
     this.commitTime = Math.min(timeout / 20, MAX_COMMIT_TIME.toNanos());
   }
 
-  /** Makes a call with the time that is left, and waits for it. */
+  /** Sends a request with the remaining time as its timeout, and blocks until it completes. */
   <R> R await(Function<Calls, CompletableFuture<R>> step) {
     requireActive();
     return Blocking.await(caller.step(step.apply(deadline.calls())));
   }
 
-  /** Throws unless a commit has time enough to be answered. */
+  /** Throws if too little time is left for a commit to be answered. */
   void requireTimeToCommit() {
     requireTime(commitTime);
   }
 
   /**
-   * Throws unless a run that has waited has time enough for its reads as well. Under overload, all
-   * work would otherwise go to runs that are too late.
+   * Throws if too little time is left for both the reads and the commit. Called before a run that
+   * has been queued or is a retry. Without this check, an overloaded client would spend all its
+   * effort on runs that cannot finish in time.
    */
   void requireTimeToRun() {
     requireTime(2 * commitTime);
@@ -81,22 +94,25 @@ final class TransactSteps {
     }
   }
 
-  /** Notes whether the call waits for a thread. */
+  /** Records whether the call is waiting for a thread, for the timeout message. */
   void queued(boolean waits) {
     isQueued = waits;
   }
 
-  /** Notes that a run was in vain. */
+  /** Counts a run whose result was discarded, for the timeout message. */
   void conflicted() {
     conflicts.incrementAndGet();
   }
 
-  /** Blocks until the turn has begun, or it is too late for it. */
+  /**
+   * Blocks until the commit turn has begun or the thread is interrupted. Throws if the deadline
+   * expires first.
+   */
   void awaitTurn(Future<?> begun) {
     try {
       calls.scheduler().await(begun, Duration.ofNanos(deadline.nanosLeft()));
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // for requireActive
+      Thread.currentThread().interrupt(); // the next requireActive reports it
       return;
     }
     if (!begun.isDone()) {
@@ -104,18 +120,24 @@ final class TransactSteps {
     }
   }
 
-  /** Pauses after a conflict. */
+  /**
+   * Sleeps for the backoff after a conflict. Throws instead if there would be no time left for
+   * another run.
+   */
   void backOff() {
     long pause = backoff.next().toNanos();
     requireTime(pause + 2 * commitTime);
     try {
       calls.scheduler().sleep(Duration.ofNanos(pause));
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // for requireActive
+      Thread.currentThread().interrupt(); // the next requireActive reports it
     }
   }
 
-  /** Throws if the caller has given up, or the deadline has expired. */
+  /**
+   * Throws if the call has been cancelled, the thread has been interrupted, or the deadline has
+   * expired.
+   */
   void requireActive() {
     if (caller.isDone() || Thread.currentThread().isInterrupted()) {
       throw notApplied(Code.CANCELLED, caller.isDone() ? "the call was cancelled" : "interrupted");
@@ -126,9 +148,10 @@ final class TransactSteps {
   }
 
   /**
-   * Returns the future of an asynchronous call, with which the steps end.
+   * Creates the future of an asynchronous call. Once that future is done, no further step is
+   * performed.
    *
-   * @param timedOut runs at the deadline, unless the future has ended
+   * @param timedOut runs at the deadline, unless the future is already done
    */
   <R extends @Nullable Object> OperationFuture<R> startFuture(
       Executor completion, Consumer<OperationFuture<R>> timedOut) {

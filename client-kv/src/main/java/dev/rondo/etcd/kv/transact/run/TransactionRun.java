@@ -22,7 +22,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the application's code. Confined to the thread that has created it. */
+/**
+ * One run of the application's transaction function, and the {@link Transaction} that the function
+ * receives. It records reads in a {@link ReadSet}, buffers writes in a {@link WriteSet}, and builds
+ * the commit request from both. Confined to the thread that created it.
+ */
 final class TransactionRun implements Transaction {
   private final TransactScope scope;
   private final RevisionReader store;
@@ -30,7 +34,7 @@ final class TransactionRun implements Transaction {
   private final StorePosition knownAtStart;
   private final ReadSet reads = new ReadSet();
   private final WriteSet writes = new WriteSet();
-  private @Nullable Thread owner = Thread.currentThread(); // null after the code
+  private @Nullable Thread owner = Thread.currentThread(); // null once the function returns
   private @Nullable EtcdException failedRead;
 
   TransactionRun(TransactScope scope, TransactSteps steps, boolean mayUseCache) {
@@ -41,10 +45,11 @@ final class TransactionRun implements Transaction {
   }
 
   /**
-   * Runs the code.
+   * Runs the application's function once.
    *
    * @param likelyKeys the keys to prefetch
-   * @return its result at the revision of its reads; empty if these turn out to be outdated
+   * @return the function's result with the revision of its reads; empty if the reads turn out to be
+   *     outdated, so that the function must run again
    */
   <T extends @Nullable Object> Optional<TransactResult<T>> execute(
       Function<Transaction, T> code, List<Bytes> likelyKeys) {
@@ -55,7 +60,7 @@ final class TransactionRun implements Transaction {
       return isRevisionGone() || (writes.isEmpty() && isCacheBehind())
           ? Optional.empty()
           : Optional.of(new TransactResult<>(value, store.revision()));
-    } catch (Exception e) { // code in Kotlin may throw checked exceptions
+    } catch (Exception e) { // Kotlin code can throw checked exceptions
       if (isRevisionGone() || (failedRead == null && isCacheBehind())) {
         return Optional.empty();
       }
@@ -95,7 +100,9 @@ final class TransactionRun implements Transaction {
         writes.ranges().withPrefix(scope.namespace()));
   }
 
-  /** Returns the commit with the strictest comparisons that etcd has room for. */
+  /**
+   * Builds the commit request, with the strictest comparisons that fit within the operation limit.
+   */
   TxnRequest commitRequest() {
     TxnRequest.Builder commit = TxnRequest.newBuilder().addAllSuccess(writes.operations(scope));
     var exact = reads.exactCompares(scope.namespace());
@@ -140,8 +147,9 @@ final class TransactionRun implements Transaction {
   }
 
   /**
-   * Returns the first stored keys: all, or so many that this run has not written {@code count} of
-   * them.
+   * Reads the beginning of a range as it is stored, without this run's writes. Reads far enough to
+   * find {@code count} keys that this run has neither put nor deleted, or to the end of the range
+   * if there are fewer.
    */
   private List<KeyValue> stored(KeyRange range, int count) {
     for (long limit = count; ; limit *= 2) {
@@ -163,7 +171,10 @@ final class TransactionRun implements Transaction {
     reading(() -> store.prefetch(keys));
   }
 
-  /** Keeps a failure, because the code may catch it and go on without what it meant to read. */
+  /**
+   * Performs a read, and remembers if it fails. The function might catch the exception and continue
+   * without the data, and such a run must not be committed.
+   */
   private void reading(Runnable read) {
     try {
       read.run();

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What one run has written, until its commit. */
+/** Buffers the puts and deletes of one transaction run until the commit. */
 final class WriteSet {
   private final KeyRangeSet deletes = new KeyRangeSet();
-  private final NavigableMap<Bytes, KeyValue> puts = new TreeMap<>(); // not deleted since
+  private final NavigableMap<Bytes, KeyValue> puts = new TreeMap<>(); // a delete removes them
 
   void put(Bytes key, Bytes value, LeaseId lease) {
     puts.put(key, new KeyValue(key, value, Revision.NONE, Revision.NONE, 0, lease));
@@ -32,7 +32,10 @@ final class WriteSet {
     return puts.isEmpty() && deletes.ranges().isEmpty();
   }
 
-  /** Returns whether it no longer matters what the store has in {@code range}. */
+  /**
+   * Returns whether this run's writes replace the whole of {@code range}, so that reading the range
+   * does not depend on what etcd stores there.
+   */
   boolean replaces(KeyRange range) {
     return deletes.covers(range) || (range.isSingleKey() && puts.containsKey(range.start()));
   }
@@ -44,7 +47,8 @@ final class WriteSet {
   List<RequestOp> operations(TransactScope scope) {
     List<RequestOp> operations = new ArrayList<>();
     for (KeyRange deleted : deletes.ranges()) {
-      // etcd does not allow a transaction to delete and put the same key
+      // etcd does not allow a transaction to delete and put the same key, so split the deleted
+      // range around the puts.
       for (KeyRange part : KeyRangeSet.without(deleted, putsIn(deleted))) {
         operations.add(
             RequestOp.newBuilder()

@@ -1,13 +1,15 @@
 /**
- * Runs the code of a transaction until it commits. Start at {@code TransactCall}. Keys are those of
- * the client's namespace until they are put into a request.
+ * The internal implementation of {@code transact}, which runs the application's function until its
+ * writes are committed without a conflict. Start with {@code TransactCall}. In this package, keys
+ * do not include the namespace prefix, which is added when a request or a {@code Footprint} is
+ * built.
  *
  * <ul>
- *   <li>What does a commit compare? {@code ReadSet}.
- *   <li>Why does a call wait? {@code CommitTurns} and {@code RunQueue}.
+ *   <li>What does a commit compare? See {@code ReadSet}.
+ *   <li>Why does a call wait? See {@code CommitTurns} and {@code RunQueue}.
  * </ul>
  *
- * <p>See {@code docs/decisions/writes.md}.
+ * <p>For the reasons behind the design, see {@code docs/decisions/writes.md}.
  */
 @NullMarked
 package dev.rondo.etcd.kv.transact.run;

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Calls a typed listener change by change, so that one failure costs one change. */
+/**
+ * Delivers the changes of a watch or a cache to a {@link TypedListener}, one at a time. If the
+ * listener throws an exception, only that one change is skipped, not the rest of the batch.
+ */
 final class ChangeDelivery<T> {
   private final TypedKeys<T> keys;
   private final TypedListener<T> listener;
@@ -26,7 +29,10 @@ final class ChangeDelivery<T> {
     this.isClosed = isClosed;
   }
 
-  /** Decodes and delivers a value, and returns the failure if it cannot be decoded. */
+  /**
+   * Decodes a value and delivers it. If the value cannot be decoded, delivers nothing and returns
+   * the failure.
+   */
   Optional<DecodingException> put(KeyValue kv) {
     try {
       if (keys.isNamed(kv.key()) && !isClosed.getAsBoolean()) {

@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A {@link KeyCache} together with its {@link DecodedContents}. */
+/**
+ * The implementation of {@link TypedCache}. It reads values from {@link DecodedContents}, and
+ * leaves everything else to the underlying {@link KeyCache}.
+ */
 public final class DecodedCache<T> implements TypedCache<T> {
   private final DecodedContents<T> contents;
   private final KeyCache cache;
@@ -46,7 +49,7 @@ public final class DecodedCache<T> implements TypedCache<T> {
   private Map<Bytes, DecodedContents.DecodedValue<T>> readable() {
     cache.snapshot(); // throws if the cache is not loaded yet
     Map<Bytes, DecodedContents.DecodedValue<T>> values = contents.values();
-    cache.snapshot(); // throws if it is over, and the values may have been cleared
+    cache.snapshot(); // throws if closed or ended, in which case values may be cleared
     return values;
   }
 

@@ -15,25 +15,32 @@ import org.pcollections.TreePMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The decoded values of a cache. The cache writes them, and any thread reads them. */
+/**
+ * The decoded values of a typed cache. The underlying cache updates them through {@link
+ * CacheMirror}, and any thread may read them.
+ */
 public final class DecodedContents<T> implements CacheMirror {
   private static final Logger log = LoggerFactory.getLogger(DecodedContents.class);
 
   /**
-   * What a stored value has become.
+   * The result of decoding one key's stored value.
    *
-   * @param good the last value of the key that could be decoded; null if there was none
-   * @param failure null if {@code good} is the stored value
+   * @param good the key's last value that could be decoded; null if there was none
+   * @param failure why {@code stored} could not be decoded; null if {@code good} is its decoded
+   *     form
    */
   record DecodedValue<T>(
       KeyValue stored, @Nullable TypedEntry<T> good, @Nullable DecodingException failure) {}
 
   private final TypedKeys<T> keys;
   private final BackgroundCodec<T> codec;
-  private final TypedKeys<T> decoder; // with that codec, so only for apply
+  private final TypedKeys<T> decoder; // uses the background codec, so only for apply
   private volatile TreePMap<Bytes, DecodedValue<T>> values = TreePMap.empty();
 
-  /** Creates empty contents. To be called by the thread that opens the cache. */
+  /**
+   * Creates empty contents. Must be called on the thread that opens the cache, so that {@link
+   * BackgroundCodec} can detect whether that thread is in a static initializer.
+   */
   public DecodedContents(TypedKeys<T> keys, Calls calls) {
     this.keys = keys;
     this.codec =
@@ -51,7 +58,7 @@ public final class DecodedContents<T> implements CacheMirror {
     return keys;
   }
 
-  /** Returns all keys at one revision. */
+  /** Returns an immutable map of all keys at one revision. */
   Map<Bytes, DecodedValue<T>> values() {
     return values;
   }
@@ -82,7 +89,8 @@ public final class DecodedContents<T> implements CacheMirror {
           "a typed cache ignores an undecodable value, and keeps the key's last good value if there"
               + " is one: {}",
           e.reason());
-      // A difference leaves out that a key was deleted and created again.
+      // Keep the last good value only if the key has not been deleted and created again. A
+      // difference batch hides such a deletion, so compare the create revisions.
       return before != null && before.stored().createRevision().equals(kv.createRevision())
           ? new DecodedValue<>(kv, before.good(), e)
           : new DecodedValue<>(kv, null, e);

@@ -17,7 +17,10 @@ import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the changes of a cache on to a typed listener, with the values that it has decoded. */
+/**
+ * Adapts a {@link TypedListener} to a {@link CacheListener}. Where possible, it reuses the values
+ * that the cache has already decoded.
+ */
 final class TypedCacheListener<T> implements CacheListener {
   private final DecodedContents<T> contents;
   private final KeyCache cache;
@@ -60,7 +63,10 @@ final class TypedCacheListener<T> implements CacheListener {
     }
   }
 
-  /** Delivers a value of a key, which the listener knows up to the revision {@code known}. */
+  /**
+   * Delivers a put. {@code known} is the mod revision of the key's previous value as far as the
+   * listener knows, or {@link Revision#NONE} if the key is new to the listener.
+   */
   private void put(KeyValue kv, Revision known) {
     DecodedContents.DecodedValue<T> latest = contents.values().get(kv.key());
     TypedEntry<T> good = latest == null ? null : latest.good();
@@ -70,12 +76,15 @@ final class TypedCacheListener<T> implements CacheListener {
       } else if (good != null) {
         delivery.put(good);
       }
-    } else { // the listener is behind, and the cache no longer has this value
+    } else { // the cache has moved past this value, so decode it again
       delivery.put(kv).ifPresent(failure -> undecodable(failure, good, known));
     }
   }
 
-  /** First delivers the value that the cache keeps instead, if the listener has not had that. */
+  /**
+   * Reports an undecodable value. The cache serves the older value {@code kept} in its place, so if
+   * the listener has not received {@code kept} yet, it is delivered first.
+   */
   private void undecodable(
       DecodingException failure, @Nullable TypedEntry<T> kept, Revision known) {
     if (kept != null

@@ -21,18 +21,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between the keys and values of a typed view and those of its client.
+ * Converts between a typed view's keys and values (strings without the prefix, and objects) and the
+ * underlying client's keys and values (full keys, and bytes).
  *
- * <p>The view is no namespace of the client, so that exceptions name the whole key.
+ * <p>The view adds its prefix itself instead of using a client namespace, so that exceptions show
+ * the full key.
  *
- * @param skipped receives what lists leave out; null if they fail instead
+ * @param onUndecodable runs for each decoding failure, to count it
+ * @param skipped receives the failure for each undecodable value that a list or page omits; null if
+ *     such a value makes the call fail
  */
 public record TypedKeys<T>(
     Bytes prefix,
     Codec<T> codec,
     Runnable onUndecodable,
     @Nullable Consumer<DecodingException> skipped) {
-  /** Checks the arguments of a new view. */
+  /** Validates the arguments of a new view, and returns its converter. */
   public static <T> TypedKeys<T> of(String prefix, Codec<T> codec, Runnable onUndecodable) {
     if (Objects.requireNonNull(prefix, "prefix").isEmpty()) {
       throw new IllegalArgumentException("prefix must not be empty");
@@ -46,7 +50,7 @@ public record TypedKeys<T>(
         prefix, codec, onUndecodable, Objects.requireNonNull(listener, "listener"));
   }
 
-  /** Returns the client's key for one of the view. */
+  /** Returns the full key for a view key, by adding the prefix. */
   public Bytes key(String key) {
     if (Objects.requireNonNull(key, "key").isEmpty()) {
       throw new IllegalArgumentException("key must not be empty");
@@ -58,7 +62,7 @@ public record TypedKeys<T>(
     return prefix.append(Bytes.utf8(key));
   }
 
-  /** Allocates nothing, because each read of a typed cache comes here. */
+  /** This check must not allocate, because it runs for every read of a typed cache. */
   private static boolean hasLoneSurrogate(String key) {
     for (int i = 0; i < key.length(); i += Character.charCount(key.codePointAt(i))) {
       if (Character.getType(key.codePointAt(i)) == Character.SURROGATE) {
@@ -68,17 +72,23 @@ public record TypedKeys<T>(
     return false;
   }
 
-  /** Returns the view's key for one of the client. */
+  /** Returns the view key for a full key, by removing the prefix. */
   public String name(Bytes key) {
     return key.from(prefix.size()).utf8();
   }
 
-  /** Returns all keys of the view, and the prefix itself, which {@link #isNamed} is false for. */
+  /**
+   * Returns the range that covers all keys of the view. It also covers the key that equals the
+   * prefix, which is not part of the view; {@link #isNamed} filters that key out.
+   */
   public KeyRange range() {
     return KeyRange.prefix(prefix);
   }
 
-  /** Returns whether a key of the range belongs to the view. */
+  /**
+   * Returns whether a key in {@link #range} belongs to the view, which means that it is longer than
+   * the prefix.
+   */
   public boolean isNamed(Bytes key) {
     return key.size() > prefix.size();
   }
@@ -100,7 +110,10 @@ public record TypedKeys<T>(
     return new TypedEntry<>(name(kv.key()), decode(kv), kv.modRevision(), kv.lease());
   }
 
-  /** Returns the code of a transaction that replaces a value, and keeps its lease. */
+  /**
+   * Returns a function for {@code transact} that replaces a key's value with the result of {@code
+   * change}, and keeps the key's lease.
+   */
   public Function<Transaction, T> update(String key, Function<Optional<T>, ? extends T> change) {
     Bytes whole = key(key);
     Objects.requireNonNull(change, "change");
@@ -113,7 +126,10 @@ public record TypedKeys<T>(
     };
   }
 
-  /** Adds the decoded values to a map. */
+  /**
+   * Decodes {@code kvs} and adds them to {@code values}. An undecodable value is reported to {@code
+   * skipped} if that is set, and otherwise causes an exception.
+   */
   public void addAll(Iterable<KeyValue> kvs, Map<String, T> values) {
     for (KeyValue kv : kvs) {
       try {
@@ -136,7 +152,11 @@ public record TypedKeys<T>(
     return new TypedPage<>(values, revision, next);
   }
 
-  /** A key that is no text would not lead back to its place, and paging might never end. */
+  /**
+   * Returns the cursor for the next page, which is the last key that is valid UTF-8. Any other key
+   * would change when converted to a string and back, so the next page would start at the wrong
+   * position and paging might never end.
+   */
   private String lastName(List<KeyValue> kvs) {
     for (int i = kvs.size() - 1; i > 0; i--) {
       if (KeyText.isText(kvs.get(i).key())) {
@@ -144,7 +164,7 @@ public record TypedKeys<T>(
       }
     }
     KeyValue first = kvs.get(0);
-    return KeyText.isText(first.key()) ? name(first.key()) : entry(first).key(); // which throws
+    return KeyText.isText(first.key()) ? name(first.key()) : entry(first).key(); // entry throws
   }
 
   @Override

@@ -13,18 +13,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decodes the changes of a watch for a typed listener. */
+/**
+ * Adapts a {@link TypedListener} to a {@link WatchListener}, by decoding the value of each change.
+ */
 public final class TypedWatchListener<T> implements WatchListener {
   private static final Logger log = LoggerFactory.getLogger(TypedWatchListener.class);
 
   private final ChangeDelivery<T> delivery;
-  private volatile @Nullable Watch watch; // null until the application can close it
+  private volatile @Nullable Watch watch; // null until the watch has been created
 
   public TypedWatchListener(TypedKeys<T> keys, TypedListener<T> listener) {
     this.delivery = new ChangeDelivery<>(keys, listener, this::isClosed);
   }
 
-  /** Takes note of the watch, so that closing it ends a batch early, and returns it. */
+  /**
+   * Remembers and returns the watch that this listener belongs to. If the application closes the
+   * watch in the middle of a batch, the remaining changes are then not delivered.
+   */
   public Watch of(Watch created) {
     watch = created;
     return created;

@@ -1,7 +1,8 @@
 /**
- * Decodes for typed views. {@link dev.rondo.etcd.kv.typed.decode.TypedKeys} converts keys and
- * values. {@code DecodedContents} holds those of a cache, and {@code ChangeDelivery} calls the
- * listeners of watches and caches.
+ * The internal implementation of typed views. Start with {@link
+ * dev.rondo.etcd.kv.typed.decode.TypedKeys}, which converts keys and values. {@code
+ * DecodedContents} holds the decoded values of a typed cache, and {@code ChangeDelivery} calls the
+ * listeners of typed watches and caches.
  */
 @NullMarked
 package dev.rondo.etcd.kv.typed.decode;
