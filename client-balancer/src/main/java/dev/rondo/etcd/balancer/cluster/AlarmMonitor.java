@@ -47,7 +47,7 @@ public final class AlarmMonitor {
    * harmful on a saturated cluster, where the extra requests could lengthen that member's queue
    * until all clients avoid the member as slow.
    */
-  private static final Comparator<ConnectedMember> BEST_TO_ASK =
+  private static final Comparator<ConnectedMember> POLL_PREFERENCE =
       Comparator.comparing((ConnectedMember member) -> !member.monitored().isSoundVoter())
           .thenComparingLong(AlarmMonitor::latestReadTime)
           .thenComparingLong(ConnectedMember::reportedAt);
@@ -98,11 +98,11 @@ public final class AlarmMonitor {
     if (isStopped) {
       return;
     }
-    boolean isAnyLed = members.get().anyMatch(ConnectedMember::hasLeader);
+    boolean anyHasLeader = members.get().anyMatch(ConnectedMember::hasLeader);
     List<List<AlarmMember>> reports =
         members
             .get()
-            .filter(member -> member.hasLeader() || !isAnyLed)
+            .filter(member -> member.hasLeader() || !anyHasLeader)
             .map(ConnectedMember::alarms)
             .flatMap(Optional::stream)
             .toList();
@@ -165,7 +165,7 @@ public final class AlarmMonitor {
     if (++polls % POLLS_PER_DENIED_REQUEST == 0) {
       members
           .get()
-          .filter(ConnectedMember::hasWithdrawnStatus)
+          .filter(ConnectedMember::hasLostStatusPermission)
           .forEach(member -> member.monitored().prober().leader());
     }
   }
@@ -183,7 +183,7 @@ public final class AlarmMonitor {
     members
         .get()
         .filter(ConnectedMember::hasLeaderInfo)
-        .min(BEST_TO_ASK)
+        .min(POLL_PREFERENCE)
         .ifPresent(member -> member.monitored().prober().leader());
   }
 
@@ -202,7 +202,7 @@ public final class AlarmMonitor {
   private void askAll() {
     members
         .get()
-        .filter(ConnectedMember::showsStatus)
+        .filter(ConnectedMember::isStatusReadable)
         .forEach(member -> member.monitored().prober().statusWithLogin());
   }
 

@@ -95,7 +95,7 @@ public final class ClusterAdmission {
   private final KnownCluster cluster;
   private final ContextTimers timers;
   private final boolean allowsNewCluster;
-  private final boolean followsFirst;
+  private final boolean acceptsAnyCluster;
   private final Consumer<ClusterChanged> onChange;
   private final List<Applicant> applicants = new ArrayList<>();
   private Map<Endpoint, ? extends Connector> connectors = Map.of();
@@ -108,8 +108,8 @@ public final class ClusterAdmission {
    *
    * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether a new cluster ID
    *     is already accepted when a majority of the endpoints, or the only endpoint, reports it
-   * @param followsFirst whether to skip the {@link NewClusterRules}, and switch to any cluster that
-   *     responds while no other endpoint is connected. The jetcd bridge uses this mode.
+   * @param acceptsAnyCluster whether to skip the {@link NewClusterRules}, and switch to any cluster
+   *     that responds while no other endpoint is connected. The jetcd bridge uses this mode.
    * @param onChange is called when the client switches to another cluster, before the first member
    *     of that cluster is admitted
    */
@@ -117,12 +117,12 @@ public final class ClusterAdmission {
       KnownCluster cluster,
       ContextTimers timers,
       boolean allowsNewCluster,
-      boolean followsFirst,
+      boolean acceptsAnyCluster,
       Consumer<ClusterChanged> onChange) {
     this.cluster = cluster;
     this.timers = timers;
     this.allowsNewCluster = allowsNewCluster;
-    this.followsFirst = followsFirst;
+    this.acceptsAnyCluster = acceptsAnyCluster;
     this.onChange = onChange;
   }
 
@@ -219,7 +219,7 @@ public final class ClusterAdmission {
               + " than the others; remove the endpoints of the wrong cluster");
     }
     if (report.clusterId() != cluster.id()) {
-      return notOfTheOthers(report);
+      return mismatchWithOtherEndpoints(report);
     }
     cluster.addWitness(endpoint, report.memberId());
     return null;
@@ -242,12 +242,12 @@ public final class ClusterAdmission {
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
     recordOtherCluster(endpoint, report.clusterId());
     if (others.stream().anyMatch(Connector::isConnected)) {
-      return notOfTheOthers(report);
+      return mismatchWithOtherEndpoints(report);
     }
     Map<Endpoint, Long> agreeing = reporting(report.clusterId());
     agreeing.put(endpoint, report.memberId());
     Optional<String> objection =
-        followsFirst ? Optional.empty() : objection(report.clusterId(), agreeing);
+        acceptsAnyCluster ? Optional.empty() : objection(report.clusterId(), agreeing);
     if (objection.isPresent()) {
       String past =
           cluster.witnesses().containsKey(endpoint)
@@ -353,7 +353,7 @@ public final class ClusterAdmission {
     endpoints.stream().map(connectors::get).filter(Objects::nonNull).forEach(Connector::connect);
   }
 
-  private static Status notOfTheOthers(MemberReport report) {
+  private static Status mismatchWithOtherEndpoints(MemberReport report) {
     return mismatch(report, "but the other endpoints lead to a different cluster");
   }
 

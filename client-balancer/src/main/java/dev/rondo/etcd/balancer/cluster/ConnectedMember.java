@@ -141,7 +141,7 @@ public final class ConnectedMember
    * Returns whether the client has read this member's status, and has not been denied permission to
    * read it since.
    */
-  boolean showsStatus() {
+  boolean isStatusReadable() {
     return alarms != null && !isStatusDenied;
   }
 
@@ -149,7 +149,7 @@ public final class ConnectedMember
    * Returns whether the client was able to read this member's status earlier, but its etcd user has
    * since been denied permission.
    */
-  boolean hasWithdrawnStatus() {
+  boolean hasLostStatusPermission() {
     return alarms != null && isStatusDenied;
   }
 

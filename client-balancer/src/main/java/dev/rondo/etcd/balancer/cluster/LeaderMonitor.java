@@ -48,11 +48,12 @@ public final class LeaderMonitor {
   private final HealthMonitor health;
   private final Consumer<ConnectionEvent> events;
   private final Runnable onChange;
-  private long ledTerm; // the latest Raft term known to have had a leader; 0 if there is none
+  private long
+      lastTermWithLeader; // the latest Raft term known to have had a leader; 0 if there is none
   private long lostAt; // when the client last lost its connection to the leader
   private boolean isUrgent; // whether a write would have to wait for a leader now
   private long urgentSince;
-  private boolean isHurrying; // whether the next probes are scheduled at the short interval
+  private boolean isProbingFast; // whether the next probes are scheduled at the short interval
   private boolean isStopped;
   private @Nullable Timer next;
 
@@ -102,7 +103,7 @@ public final class LeaderMonitor {
       probeAll(); // the leader must confirm its role; at startup, all are probed anyway
     }
     if (report.leaderId() != 0) {
-      ledTerm = Math.max(ledTerm, report.term());
+      lastTermWithLeader = Math.max(lastTermWithLeader, report.term());
       events.accept(new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
     }
     onChange.run();
@@ -117,10 +118,10 @@ public final class LeaderMonitor {
    * term therefore shows that a leader was elected in that term.
    */
   private void checkTermsOfResponses() {
-    long before = ledTerm;
-    ledTerm =
+    long before = lastTermWithLeader;
+    lastTermWithLeader =
         members.get().mapToLong(member -> member.connection().term()).reduce(before, Math::max);
-    if (before != 0 && ledTerm > before) {
+    if (before != 0 && lastTermWithLeader > before) {
       health.leaderChanged(/* hasLeader= */ true);
     }
   }
@@ -151,7 +152,7 @@ public final class LeaderMonitor {
     }
     tracker.memberDisconnected(member);
     if (members.get().findAny().isEmpty()) {
-      ledTerm = 0; // the cluster may come back from a restore with a lower term
+      lastTermWithLeader = 0; // the cluster may come back from a restore with a lower term
     }
     if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
@@ -201,12 +202,12 @@ public final class LeaderMonitor {
    * @param term the term of the restored cluster; 0 if it is unknown
    */
   public void storeReplaced(long term) {
-    ledTerm = term;
+    lastTermWithLeader = term;
     members.get().forEach(member -> member.connection().resetTerm(term));
   }
 
   public void clusterChanged(ConnectionEvent.ClusterChanged change) {
-    ledTerm = 0;
+    lastTermWithLeader = 0;
     tracker.reset();
     events.accept(change);
   }
@@ -239,8 +240,8 @@ public final class LeaderMonitor {
     if (isUrgent || tracker.isUnknown()) {
       // All clients lose the leader at the same moment. To spare the members, only a client whose
       // calls need the leader probes at the short interval.
-      isHurrying = isUrgent && isLeaderNeeded();
-      next = timers.schedule(this::search, isHurrying ? urgentInterval() : RELAXED_INTERVAL);
+      isProbingFast = isUrgent && isLeaderNeeded();
+      next = timers.schedule(this::search, isProbingFast ? urgentInterval() : RELAXED_INTERVAL);
     }
   }
 
@@ -250,7 +251,7 @@ public final class LeaderMonitor {
    * interval.
    */
   public void callHeld() {
-    if (isUrgent && !isHurrying && !isStopped) {
+    if (isUrgent && !isProbingFast && !isStopped) {
       cancelNext();
       search();
     }

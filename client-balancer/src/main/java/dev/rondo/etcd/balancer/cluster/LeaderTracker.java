@@ -66,9 +66,9 @@ public final class LeaderTracker {
    * @return whether the term or the leader has changed
    */
   boolean reportReceived(MemberReport report) {
-    boolean namesLostLeader = isLost && report.term() == term && report.leaderId() == leaderId;
-    if ((mayBeRestored && report.term() <= term && !namesLostLeader)
-        || (mayBeRestarted && namesSecondLeader(report))) {
+    boolean reportsLostLeader = isLost && report.term() == term && report.leaderId() == leaderId;
+    if ((mayBeRestored && report.term() <= term && !reportsLostLeader)
+        || (mayBeRestarted && reportsSecondLeader(report))) {
       mayBeRestarted = false; // only once, or members that disagree would be probed nonstop
       reset();
     }
@@ -76,19 +76,19 @@ public final class LeaderTracker {
     if (report.term() < term || (report.term() == term && leaderId != 0)) {
       return false;
     }
-    boolean isNews = report.term() > term || report.leaderId() != leaderId;
+    boolean hasChanged = report.term() > term || report.leaderId() != leaderId;
     term = report.term();
     leaderId = report.leaderId();
-    isLost = isLost && !isNews;
-    isQuorumConfirmed = isQuorumConfirmed && !isNews;
-    return isNews;
+    isLost = isLost && !hasChanged;
+    isQuorumConfirmed = isQuorumConfirmed && !hasChanged;
+    return hasChanged;
   }
 
   /**
    * Returns whether the report has a different leader for the current term. Raft allows only one
    * leader per term, so this indicates that the cluster was restored from a backup.
    */
-  private boolean namesSecondLeader(MemberReport report) {
+  private boolean reportsSecondLeader(MemberReport report) {
     return report.term() == term
         && leaderId != 0
         && report.leaderId() != 0

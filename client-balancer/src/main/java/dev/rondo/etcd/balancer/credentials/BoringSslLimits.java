@@ -18,7 +18,7 @@ final class BoringSslLimits {
   private BoringSslLimits() {}
 
   /** Returns whether the certificate has a key type that BoringSSL cannot handle. */
-  static boolean exclude(X509Certificate certificate) {
+  static boolean needsJdkTls(X509Certificate certificate) {
     return certificate.getPublicKey() instanceof EdECPublicKey
         || (certificate.getPublicKey() instanceof ECPublicKey key
             && key.getParams().getCurve().getField().getFieldSize() == 521);
@@ -29,7 +29,7 @@ final class BoringSslLimits {
    * so that the JDK's TLS implementation may succeed.
    */
   static boolean mayExplain(@Nullable Throwable failure) {
-    return Causes.ofType(Exception.class, failure).anyMatch(BoringSslLimits::refusesAlgorithm)
+    return Causes.ofType(Exception.class, failure).anyMatch(BoringSslLimits::isAlgorithmRejection)
         && Security.getProviders("KeyAgreement.ECDH") != null; // a custom JRE may lack ECDH
   }
 
@@ -40,7 +40,7 @@ final class BoringSslLimits {
    * has the unsupported key, the server sends a TLS alert, which has no exception type of its own
    * and is recognized by its message.
    */
-  private static boolean refusesAlgorithm(Exception cause) {
+  private static boolean isAlgorithmRejection(Exception cause) {
     return cause instanceof CertPathValidatorException invalid
         ? invalid.getReason() == BasicReason.ALGORITHM_CONSTRAINED
         : String.valueOf(cause.getMessage()).contains("ALERT_HANDSHAKE_FAILURE");

@@ -145,8 +145,8 @@ public final class CredentialBundle {
    */
   void reload(List<X509Certificate> trusted, @Nullable Identity identity) {
     boolean needsJdk =
-        trusted.stream().anyMatch(BoringSslLimits::exclude)
-            || (identity != null && BoringSslLimits.exclude(identity.certificate()));
+        trusted.stream().anyMatch(BoringSslLimits::needsJdkTls)
+            || (identity != null && BoringSslLimits.needsJdkTls(identity.certificate()));
     try {
       use(UnderscoreTrustManager.trusting(trusted), identity, needsJdk);
     } catch (GeneralSecurityException | IOException e) {

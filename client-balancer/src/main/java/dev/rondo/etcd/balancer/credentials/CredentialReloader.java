@@ -54,11 +54,11 @@ public final class CredentialReloader {
     FileBacked<List<X509Certificate>> trustedNow = reread(trusted, found);
     FileBacked<Identity> identityNow = reread(identity, found);
     // Compare the parsed values, because a rewritten file may hold the same certificates.
-    boolean isNews =
+    boolean hasChanged =
         !Objects.equals(value(trustedNow), value(trusted))
             || !Objects.equals(value(identityNow), value(identity));
     List<X509Certificate> certificates = trustedNow == null ? List.of() : trustedNow.value();
-    if (!isNews || updateBundle(certificates, value(identityNow), found)) {
+    if (!hasChanged || updateBundle(certificates, value(identityNow), found)) {
       trusted = trustedNow;
       identity = identityNow;
     }

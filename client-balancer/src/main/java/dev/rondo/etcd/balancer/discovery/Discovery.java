@@ -113,7 +113,7 @@ public final class Discovery {
   }
 
   private boolean areSeedsLocal() {
-    return seeds.stream().flatMap(List::stream).anyMatch(LocalHost::isNamedBy);
+    return seeds.stream().flatMap(List::stream).anyMatch(LocalHost::isLocal);
   }
 
   /**

@@ -17,7 +17,7 @@ final class LocalHost {
    * Returns whether the endpoint is {@code localhost}, a loopback or wildcard address, or a Unix
    * domain socket. Does not resolve host names.
    */
-  static boolean isNamedBy(Endpoint endpoint) {
+  static boolean isLocal(Endpoint endpoint) {
     if (endpoint.scheme().isSocketFile() || endpoint.host().equals("localhost")) {
       return true;
     }

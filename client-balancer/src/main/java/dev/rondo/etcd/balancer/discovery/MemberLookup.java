@@ -129,9 +129,9 @@ final class MemberLookup {
       return Optional.empty();
     }
     Endpoint endpoint = Endpoint.parse(mapped.get());
-    boolean isTheUsers = !mapped.get().equals(advertised);
+    boolean wasMapped = !mapped.get().equals(advertised);
     if (endpoint.scheme() != scheme
-        || (!isTheUsers && LocalHost.isNamedBy(endpoint) && !mayBeLocal.getAsBoolean())) {
+        || (!wasMapped && LocalHost.isLocal(endpoint) && !mayBeLocal.getAsBoolean())) {
       log.debug("ignoring the advertised URL {}", endpoint);
       return Optional.empty();
     }

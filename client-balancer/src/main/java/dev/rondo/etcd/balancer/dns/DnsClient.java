@@ -52,7 +52,7 @@ public final class DnsClient implements AutoCloseable {
   private static final String NO_RESPONSE = "did not answer";
   private static final String CLOSED = "the connection was closed";
   private static final Duration MAX_DURATION = QUERY_TIMEOUT.multipliedBy(2);
-  private static final Duration RESOLVER_LIFE = Duration.ofSeconds(10);
+  private static final Duration MAX_RESOLVER_AGE = Duration.ofSeconds(10);
 
   /**
    * The longest time for which a resolved address is cached. This short cache protects the DNS
@@ -92,7 +92,7 @@ public final class DnsClient implements AutoCloseable {
    */
   List<InetAddress> addresses(String host) throws UnknownHostException {
     long start = nanoTime.getAsLong();
-    failedLookups.requireDue(host, start);
+    failedLookups.throwIfBackingOff(host, start);
     try {
       List<InetAddress> found = queryAddresses(host);
       failedLookups.remove(host);
@@ -121,14 +121,14 @@ public final class DnsClient implements AutoCloseable {
    * @throws DnsException if no server returns a result
    */
   public List<SrvRecord> srvRecords(String name) throws DnsException {
-    List<InetSocketAddress> inTurn = servers.inTurn(name);
-    if (inTurn.isEmpty()) {
+    List<InetSocketAddress> inQueryOrder = servers.inQueryOrder(name);
+    if (inQueryOrder.isEmpty()) {
       throw new DnsException(
           "no DNS server is configured on this machine; set dnsServers(...) on the builder");
     }
     long end = nanoTime.getAsLong() + MAX_DURATION.toNanos();
     Set<String> failures = new LinkedHashSet<>();
-    for (InetSocketAddress server : inTurn) {
+    for (InetSocketAddress server : inQueryOrder) {
       long left = end - nanoTime.getAsLong();
       if (left <= 0) {
         break;
@@ -249,7 +249,7 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Returns the current resolver, after replacing it if it is older than {@link #RESOLVER_LIFE}.
+   * Returns the current resolver, after replacing it if it is older than {@link #MAX_RESOLVER_AGE}.
    * Each new resolver sends from a new random port, which makes responses harder to forge. A new
    * resolver for every query would be too expensive, because Netty draws 16,384 secure random
    * numbers for each resolver.
@@ -257,7 +257,7 @@ public final class DnsClient implements AutoCloseable {
   private DnsNameResolver recentResolver(EventLoopGroup loops) {
     long now = nanoTime.getAsLong();
     DnsNameResolver old = resolver;
-    if (old != null && now - resolverMadeAt < RESOLVER_LIFE.toNanos()) {
+    if (old != null && now - resolverMadeAt < MAX_RESOLVER_AGE.toNanos()) {
       return old;
     }
     DnsNameResolver made = newResolver(loops);

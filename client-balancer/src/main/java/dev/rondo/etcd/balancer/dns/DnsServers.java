@@ -23,7 +23,7 @@ record DnsServers(List<InetSocketAddress> configured) implements DnsServerAddres
   }
 
   /** Returns the servers for {@code name}, in order; empty if the operating system has none. */
-  List<InetSocketAddress> inTurn(String name) {
+  List<InetSocketAddress> inQueryOrder(String name) {
     List<InetSocketAddress> servers = areSystemServers() ? systemServers(name) : configured;
     return Stream.concat(servers.stream(), servers.stream()).toList();
   }
@@ -36,6 +36,6 @@ record DnsServers(List<InetSocketAddress> configured) implements DnsServerAddres
 
   @Override
   public DnsServerAddressStream nameServerAddressStream(String name) {
-    return DnsServerAddresses.sequential(inTurn(name)).stream();
+    return DnsServerAddresses.sequential(inQueryOrder(name)).stream();
   }
 }

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * host that has restarted, and sends few queries for a host that is gone permanently.
  */
 final class FailedLookups {
-  private static final long MIN_PAUSE = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_PAUSE = Duration.ofSeconds(10).toNanos();
-  private static final int PAUSE_DIVISOR = 20;
+  private static final long MIN_BACKOFF = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_BACKOFF = Duration.ofSeconds(10).toNanos();
+  private static final int BACKOFF_DIVISOR = 20;
 
   /**
    * How long a failure is remembered after the host's last lookup. A disconnected endpoint looks up
@@ -34,16 +34,16 @@ final class FailedLookups {
    * @param reason why the latest lookup failed
    */
   private record FailureSeries(long first, long last, UnknownHostException reason) {
-    long pause() {
-      return Math.max(MIN_PAUSE, Math.min(MAX_PAUSE, (last - first) / PAUSE_DIVISOR));
+    long backoff() {
+      return Math.max(MIN_BACKOFF, Math.min(MAX_BACKOFF, (last - first) / BACKOFF_DIVISOR));
     }
   }
 
   /** Throws the last failure again if the next lookup of {@code host} is not due yet. */
-  void requireDue(String host, long now) throws UnknownHostException {
+  void throwIfBackingOff(String host, long now) throws UnknownHostException {
     byHost.values().removeIf(series -> now - series.last() > RETENTION);
     FailureSeries series = byHost.get(host);
-    if (series != null && now - series.last() < series.pause()) {
+    if (series != null && now - series.last() < series.backoff()) {
       throw series.reason();
     }
   }

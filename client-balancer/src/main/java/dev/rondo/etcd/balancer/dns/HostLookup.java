@@ -93,7 +93,7 @@ public final class HostLookup {
     try {
       return dns.addresses(host);
     } catch (UnknownHostException e) {
-      return asTheJdkDoes(host, e);
+      return resolveWithJdk(host, e);
     }
   }
 
@@ -105,7 +105,7 @@ public final class HostLookup {
     return addresses;
   }
 
-  private static List<InetAddress> asTheJdkDoes(String host, UnknownHostException before)
+  private static List<InetAddress> resolveWithJdk(String host, UnknownHostException before)
       throws UnknownHostException {
     try {
       return List.of(InetAddress.getAllByName(host));
