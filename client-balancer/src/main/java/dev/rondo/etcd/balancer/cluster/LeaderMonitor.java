@@ -48,8 +48,7 @@ public final class LeaderMonitor {
   private final HealthMonitor health;
   private final Consumer<ConnectionEvent> events;
   private final Runnable onChange;
-  private long
-      lastTermWithLeader; // the latest Raft term known to have had a leader; 0 if there is none
+  private long lastTermWithLeader; // 0 if no Raft term is known to have had a leader
   private long lostAt; // when the client last lost its connection to the leader
   private boolean isUrgent; // whether a write would have to wait for a leader now
   private long urgentSince;
