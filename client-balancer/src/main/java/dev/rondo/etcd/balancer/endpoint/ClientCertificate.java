@@ -3,9 +3,9 @@ package dev.rondo.etcd.balancer.endpoint;
 import java.time.Instant;
 
 /**
- * The client certificate that a connection presents to servers.
+ * Describes the client certificate that the client presents to servers for mutual TLS.
  *
- * @param subject the distinguished name of its owner, such as {@code CN=orders}
- * @param notAfter when it expires
+ * @param subject the distinguished name of the certificate's subject, such as {@code CN=orders}
+ * @param notAfter when the certificate expires
  */
 public record ClientCertificate(String subject, Instant notAfter) {}

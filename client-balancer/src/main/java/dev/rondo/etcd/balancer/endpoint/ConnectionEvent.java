@@ -8,28 +8,38 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** An event of a connection that callers do not see in the results of their calls. */
+/**
+ * An event that an application cannot see in the results of its calls, such as a disconnect, a
+ * retry or a new etcd leader. To receive events, register a {@code ConnectionListener} with the
+ * builder's {@code listener} method or with {@code Connection.addListener}.
+ *
+ * <p>Each kind of event is a record that is nested in this interface. The interface is not sealed,
+ * because later versions may add events, so ignore any event that you do not know.
+ */
 public interface ConnectionEvent {
-  /** An endpoint was connected, and receives calls from now on. */
+  /** The client has connected to an endpoint, and can send calls to it. */
   record Connected(Endpoint endpoint) implements ConnectionEvent {}
 
   /**
-   * An endpoint was disconnected, or could not be reached. Sent once until the endpoint is
-   * connected again, and once more whenever the error code changes; {@link
-   * dev.rondo.etcd.balancer.Connection#endpoints} has the reason of the latest attempt.
+   * The client has lost its connection to an endpoint, or cannot connect to it.
+   *
+   * <p>While the endpoint stays unreachable, this event is repeated only if the error code changes.
+   * {@link dev.rondo.etcd.balancer.Connection#endpoints} shows why the latest connection attempt
+   * failed.
    *
    * @param endpoint the endpoint
-   * @param failure the reason
+   * @param failure why the endpoint is not connected
    */
   record Disconnected(Endpoint endpoint, EndpointFailure failure) implements ConnectionEvent {}
 
   /**
-   * A member answers so much later than others that reads avoid it; see {@link
-   * PickPolicy#QUICKEST}. It stays slow until {@link NoLongerSlow}, or until its connection ends.
+   * A member responds so much more slowly than the others that the client sends reads to other
+   * members; see {@link PickPolicy#QUICKEST}. The member counts as slow until a {@link
+   * NoLongerSlow} event follows, or until its connection is closed.
    *
-   * @param endpoint the endpoint of the member
-   * @param by how much longer than the quickest member it takes; {@link EndpointStatus#slowBy} has
-   *     later measurements
+   * @param endpoint the member's endpoint
+   * @param by how much longer the member takes than the fastest member. {@link
+   *     EndpointStatus#slowBy} returns later measurements
    */
   record Slow(Endpoint endpoint, Duration by) implements ConnectionEvent {
     @Override
@@ -38,58 +48,61 @@ public interface ConnectionEvent {
     }
   }
 
-  /** A member that was {@link Slow} gets its share of the reads again. */
+  /** A member that was {@link Slow} has recovered, and gets its share of the reads again. */
   record NoLongerSlow(Endpoint endpoint) implements ConnectionEvent {}
 
   /**
-   * A call or a stream failed on an endpoint, and moves to another one.
+   * A call or a stream has failed at one endpoint, and fails over to another endpoint if there is
+   * one.
    *
-   * @param operation the name of the operation
-   * @param from the endpoint that failed
-   * @param code the reason
+   * @param operation the name of the operation, such as {@code put}
+   * @param from the endpoint at which the call or stream failed
+   * @param code why it failed
    */
   record Rotated(String operation, Endpoint from, Code code) implements ConnectionEvent {}
 
   /**
-   * A call is retried.
+   * An attempt has failed, and the client retries the call.
    *
-   * @param operation the name of the operation
-   * @param attempt the number of the attempt that follows, counted from 1; attempts that a learner
-   *     refused do not count
+   * @param operation the name of the operation, such as {@code put}
+   * @param attempt the number of the upcoming attempt, where a call's first attempt is number 1.
+   *     Attempts that a learner (a non-voting member) has rejected are not counted
    * @param code why the previous attempt failed
    */
   record Retried(String operation, int attempt, Code code) implements ConnectionEvent {}
 
   /**
-   * The endpoints were replaced with those from DNS or the member list.
+   * Endpoint discovery has replaced the client's endpoints with those from DNS or from the
+   * cluster's member list.
    *
-   * @param endpoints the new list
+   * @param endpoints the new endpoints
    */
   record EndpointsChanged(List<Endpoint> endpoints) implements ConnectionEvent {
-    /** Copies the list. */
+    /** Creates the event with an immutable copy of the list. */
     public EndpointsChanged {
       endpoints = List.copyOf(endpoints);
     }
   }
 
   /**
-   * DNS or the member list could not be read, or had no endpoint. The known endpoints stay in use.
-   * Sent once until discovery succeeds, and again when the reason changes.
+   * Endpoint discovery has failed, because DNS or the cluster's member list could not be read or
+   * contained no endpoint. The client keeps using the endpoints that it has. While discovery keeps
+   * failing, this event is repeated only if the reason changes.
    *
    * @param source {@code DNS} or {@code member list}
-   * @param reason the reason in one line
+   * @param reason a one-line description of the failure
    */
   record DiscoveryFailed(String source, String reason) implements ConnectionEvent {}
 
   /**
-   * The endpoints now belong to another cluster: etcd was restored from a backup with new ids, or
-   * the list of endpoints was replaced. Watches and caches start again.
+   * The endpoints belong to a different cluster than before. Either etcd has been restored from a
+   * backup with new IDs, or the list of endpoints has been replaced. Watches and caches start over.
    *
-   * @param before the previous cluster id
-   * @param clusterId the new cluster id
+   * @param before the previous cluster ID
+   * @param clusterId the new cluster ID
    */
   record ClusterChanged(long before, long clusterId) implements ConnectionEvent {
-    /** Returns the ids in hexadecimal, as etcd logs them. */
+    /** Returns a description with the IDs in hexadecimal, as in etcd's logs. */
     @Override
     public String toString() {
       return "ClusterChanged[before=%x, clusterId=%x]".formatted(before, clusterId);
@@ -97,38 +110,43 @@ public interface ConnectionEvent {
   }
 
   /**
-   * The store has gone back to a backup, or is that of another cluster. Watches and caches start
-   * again, and leases are renewed at once. Not every restore can be noticed.
+   * The client has detected that etcd's data has been replaced, because etcd was restored from a
+   * backup or the endpoints lead to another cluster. Watches and caches start over, and leases are
+   * renewed immediately. The client cannot detect every restore.
    *
-   * @param revision the revision of the store that is used from now on
+   * @param revision the revision of the new data
    */
   record StoreReplaced(Revision revision) implements ConnectionEvent {}
 
   /**
-   * A member reported a leader that was not known yet, or the leader of a new term.
+   * The client has learned who the etcd leader is. This event is sent for the first leader that a
+   * member reports, and for the leader of each new Raft term.
    *
-   * @param leader the member that leads
-   * @param term the raft term
+   * @param leader the leader's member ID
+   * @param term the Raft term
    */
   record LeaderSeen(MemberId leader, long term) implements ConnectionEvent {}
 
   /**
-   * Something has ended by itself, and the application has no handler for that. A warning in the
-   * log says what it was, and what helps.
+   * A watch, cache, lease, lock or campaign has ended without the application closing it, and the
+   * application has no handler that would be told. The client also logs a warning that says what
+   * has ended and what to do.
    *
    * @param kind {@code watch}, {@code cache}, {@code lease}, {@code lock} or {@code campaign}
-   * @param code the reason
+   * @param code why it has ended
    */
   record UnhandledEnd(String kind, Code code) implements ConnectionEvent {}
 
-  /** A typed view or the service registry has met a value that its codec cannot decode. */
+  /** A typed view or the service registry has read a value that its codec cannot decode. */
   record UndecodableValue() implements ConnectionEvent {}
 
   /**
-   * This process has not run for three seconds or more, as in a long garbage collection. Sent at
-   * most once a minute. A client without calls, watches and leases may not notice.
+   * The application's process was paused for 3 s or more, for example by a long garbage collection.
+   * This event is sent at most once a minute. A client that has no calls, watches or leases may not
+   * notice a pause.
    *
-   * @param atLeast how late a timer of the client was
+   * @param atLeast a lower bound for the length of the pause: the time by which one of the client's
+   *     timers was late
    */
   record ProcessPaused(Duration atLeast) implements ConnectionEvent {
     @Override
@@ -138,16 +156,17 @@ public interface ConnectionEvent {
   }
 
   /**
-   * The gRPC channel failed, for example because memory ran out, and was replaced. All endpoints
-   * are connected again.
+   * The client's gRPC channel has failed, for example because the JVM ran out of memory, and the
+   * client has replaced it. The client reconnects to all endpoints.
    */
   record ChannelReplaced() implements ConnectionEvent {}
 
   /**
-   * The files of {@link dev.rondo.etcd.balancer.Tls} have changed, and their new contents are used
-   * from now on. After this event, the existing connections to endpoints are replaced one by one.
+   * The certificate or key files that are configured in {@link dev.rondo.etcd.balancer.Tls} have
+   * changed, and the client has loaded their new contents. After this event, the client replaces
+   * its existing connections one by one.
    *
-   * @param trusted the number of trusted certificates; 0 for the JDK's trust store
+   * @param trusted the number of trusted certificates, or 0 if the JDK's trust store is used
    * @param identity the client certificate, if there is one
    */
   record CredentialsReloaded(int trusted, Optional<ClientCertificate> identity)

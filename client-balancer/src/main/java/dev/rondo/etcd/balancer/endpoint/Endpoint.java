@@ -12,19 +12,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The address at which a member listens for clients.
+ * A URL at which the client reaches etcd. An endpoint usually leads to one member, but it can also
+ * be the address of a load balancer in front of several members. Immutable.
  *
- * <p>Written as a URL: {@code http://10.0.0.1:2379}, {@code https://etcd-1.example:2379}, {@code
- * https://[2001:db8::1]:2379}, {@code unix:///run/etcd.sock}, or {@code unixs:} for TLS over a Unix
- * domain socket. The default port is 2379. This class never resolves host names.
+ * <pre>{@code
+ * Endpoint endpoint = Endpoint.parse("https://etcd-1.example");
+ * System.out.println(endpoint.port()); // 2379, the default
+ * }</pre>
  *
- * <p>An IPv6 address may have a zone, which is the name or the index of a network interface: {@code
- * http://[fe80::1%25eth0]:2379} as etcd writes it, or {@code http://[fe80::1%eth0]:2379}.
+ * <p>These forms are supported: {@code http://10.0.0.1:2379}, {@code https://etcd-1.example:2379},
+ * {@code https://[2001:db8::1]:2379}, {@code unix:///run/etcd.sock} for a Unix domain socket, and
+ * the scheme {@code unixs:} for TLS over a Unix domain socket. This class never resolves host
+ * names.
+ *
+ * <p>An IPv6 address may include a zone, which is the name or the index of a network interface.
+ * Both etcd's form, {@code http://[fe80::1%25eth0]:2379}, and the unescaped form, {@code
+ * http://[fe80::1%eth0]:2379}, are accepted.
  *
  * @param scheme the transport
- * @param host the host from the URL, in lower case, without the brackets of an IPv6 address, whose
- *     zone stays as it was written; the path of the socket file for a Unix domain socket
- * @param port 1 to 65535; 0 for a Unix domain socket
+ * @param host the host name or IP address, in lower case. An IPv6 address has no brackets, and its
+ *     zone is kept as it was written. For a Unix domain socket, this is the path of the socket file
+ * @param port 1 to 65535, or 0 for a Unix domain socket
  */
 public record Endpoint(Scheme scheme, String host, int port) {
   private static final int DEFAULT_PORT = 2379;
@@ -32,11 +40,14 @@ public record Endpoint(Scheme scheme, String host, int port) {
   private static final Pattern SCHEME = Pattern.compile("\\w+://");
   private static final Pattern ZONE = Pattern.compile("%[\\w.~-]+(?=])");
 
-  /** A host with two adjacent colons or with eight groups, which only an IPv6 address has. */
+  /**
+   * Matches a URL with an IPv6 address that lacks its brackets. Only an IPv6 address has two
+   * adjacent colons or eight groups.
+   */
   private static final Pattern IPV6_WITHOUT_BRACKETS =
       Pattern.compile("(?i)\\w+://([0-9a-f:]*::|([0-9a-f]{1,4}:){7})[0-9a-f:.]*(%[^/]*)?(/.*)?");
 
-  /** The transport of an endpoint. */
+  /** The URL scheme of an endpoint, which determines the transport and whether TLS is used. */
   public enum Scheme {
     /** TCP without TLS. */
     HTTP(false, false),
@@ -55,12 +66,15 @@ public record Endpoint(Scheme scheme, String host, int port) {
       this.isSocketFile = isSocketFile;
     }
 
-    /** Whether TLS is used. */
+    /** Returns whether this scheme uses TLS. */
     public boolean isSecure() {
       return isSecure;
     }
 
-    /** Whether this is a Unix domain socket, which has a file instead of a host and a port. */
+    /**
+     * Returns whether this scheme uses a Unix domain socket, which has a file path instead of a
+     * host and a port.
+     */
     public boolean isSocketFile() {
       return isSocketFile;
     }
@@ -88,11 +102,12 @@ public record Endpoint(Scheme scheme, String host, int port) {
   }
 
   /**
-   * Parses the URL of one endpoint. Lists, and addresses without a scheme, are for {@code
-   * ConnectionBuilder.endpoints}.
+   * Parses the URL of a single endpoint. For a list of endpoints, or an address without a scheme,
+   * use {@code ConnectionBuilder.endpoints} instead.
    *
    * @throws IllegalArgumentException if {@code url} is not a URL with a supported scheme, or if it
-   *     has user info, a path, a query or a fragment; the message has the URL without any password
+   *     has user info, a path, a query or a fragment. The message quotes the URL, but never a
+   *     password in it
    */
   public static Endpoint parse(String url) {
     requireNonNull(url, "url");
@@ -127,7 +142,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
     }
     URI uri;
     try {
-      uri = new URI(withoutZone(url)); // URI refuses zones such as br-0
+      uri = new URI(withoutZone(url)); // URI rejects zones such as br-0
     } catch (URISyntaxException e) {
       throw refused("a URL such as https://10.0.0.1:2379", url);
     }
@@ -149,12 +164,15 @@ public record Endpoint(Scheme scheme, String host, int port) {
     return ZONE.matcher(text).replaceFirst("");
   }
 
-  /** Extracts the host, because {@link URI} returns none if a name has an underscore. */
+  /**
+   * Extracts the host from the authority. {@link URI#getHost} cannot be used, because it returns
+   * null for a host name with an underscore.
+   */
   private static String hostOf(String authority, String url) {
     String host;
     if (authority.startsWith("[")) {
       host = authority.substring(1, authority.indexOf(']'));
-      if (host.contains("%")) { // the last zone was already removed
+      if (host.contains("%")) { // one zone has already been removed, so this is a second one
         throw refused("a URL with at most one zone, such as http://[fe80::1%25eth0]:2379", url);
       }
     } else {
@@ -188,14 +206,15 @@ public record Endpoint(Scheme scheme, String host, int port) {
         "endpoint must be " + allowed + ", was " + UrlText.quoted(url));
   }
 
-  /** Whether TLS is used. */
+  /** Returns whether this endpoint uses TLS. */
   public boolean isSecure() {
     return scheme.isSecure();
   }
 
   /**
-   * Returns the authority for requests: host and port, or the name of the socket file. It has no
-   * zone, which has a meaning only on this machine.
+   * Returns the HTTP/2 authority for requests to this endpoint: {@code host:port}, or the file name
+   * of a Unix domain socket. An IPv6 zone is left out, because it only has a meaning on this
+   * machine.
    */
   public String authority() {
     if (scheme.isSocketFile()) {

@@ -7,31 +7,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The current status of one endpoint.
+ * An immutable snapshot of one endpoint's connection state and of its member's health, as returned
+ * by {@code Connection.endpoints()}.
  *
- * <p>An endpoint may stand for several {@code members}. It is connected while any of them is, and
- * the components from {@code member} to {@code reason} are about the first.
+ * <p>An endpoint may lead to several members, for example if it is the address of a load balancer.
+ * The endpoint is then connected as long as any of its {@code members} is, and the components from
+ * {@code member} to {@code reason} describe the first of those members.
  *
  * @param endpoint the endpoint
- * @param state the state of its connection
- * @param since when it entered that state
- * @param lastFailure why it was disconnected, or why the last attempt to connect failed; empty once
- *     it is connected again. While it is connected: why a connection with new credentials failed
+ * @param state the state of the connection to the endpoint
+ * @param since when the endpoint entered that state
+ * @param lastFailure why the connection was lost, or why the last connection attempt failed. While
+ *     the endpoint is connected, this is empty unless an attempt to reconnect with new TLS
+ *     credentials has failed
  * @param inFlight the number of calls and streams in flight
- * @param member the member at this endpoint; empty while it is not connected, and for servers that
- *     do not report it
- * @param isLearner whether that member is a learner, according to its latest report
- * @param isLeader whether that member is the leader, according to the latest reports of all
- *     members. Members are probed when they are connected, when another one is disconnected, and
- *     when a response shows a new term.
- * @param slowBy how much longer than the quickest member this one takes, if reads avoid it for that
- *     reason. Only {@link PickPolicy#QUICKEST} measures that.
- * @param verdict what the client thinks of the member
- * @param reason the evidence for that verdict, in one line for people. The text may change.
- * @param members the members behind this endpoint that have a connection, the oldest connection
- *     first; empty for servers that do not report their member, and for a balancer of requests
- * @param balancesRequests whether several members have responded over one connection, as they do
- *     behind nginx or a service mesh
+ * @param member the ID of the member at this endpoint; empty while the endpoint is not connected,
+ *     and if the server does not report an ID
+ * @param isLearner whether the member is a learner (a non-voting member), according to its latest
+ *     status
+ * @param isLeader whether the member is the etcd leader, according to the latest status of all
+ *     members. The client asks a member for its status when it connects to that member, when
+ *     another member is disconnected, and when a response shows a new Raft term
+ * @param slowBy how much longer the member takes than the fastest member; empty unless reads avoid
+ *     the member because it is slow. Only the policy {@link PickPolicy#QUICKEST} measures this
+ * @param verdict the client's current assessment of the member's health
+ * @param reason a one-line explanation of the verdict. It is meant for people, and its wording may
+ *     change
+ * @param members the connected members behind this endpoint, oldest connection first; empty if the
+ *     server does not report a member ID, and behind an L7 (gRPC) load balancer
+ * @param balancesRequests whether the endpoint is an L7 (gRPC) load balancer, such as nginx or a
+ *     service mesh. The client concludes this when several members have responded over one TCP
+ *     connection
  */
 public record EndpointStatus(
     Endpoint endpoint,
@@ -47,12 +53,12 @@ public record EndpointStatus(
     String reason,
     List<ReachedMember> members,
     boolean balancesRequests) {
-  /** Copies the list. */
+  /** Creates a status with an immutable copy of {@code members}. */
   public EndpointStatus {
     members = List.copyOf(members);
   }
 
-  /** Creates the status of an endpoint that stands for at most one member. */
+  /** Creates the status of an endpoint that leads to at most one member. */
   public EndpointStatus(
       Endpoint endpoint,
       State state,
@@ -84,7 +90,10 @@ public record EndpointStatus(
         false);
   }
 
-  /** Creates a status whose verdict follows from the other components, and has no reason. */
+  /**
+   * Creates a status with an empty reason, and a verdict that is derived from {@code state} and
+   * {@code slowBy}.
+   */
   public EndpointStatus(
       Endpoint endpoint,
       State state,
@@ -109,7 +118,7 @@ public record EndpointStatus(
         "");
   }
 
-  /** Creates the status of an endpoint that is not slow. */
+  /** Creates the status of an endpoint whose member is not slow. */
   public EndpointStatus(
       Endpoint endpoint,
       State state,
@@ -144,7 +153,10 @@ public record EndpointStatus(
     CONNECTED,
     /** A connection attempt is in progress. */
     CONNECTING,
-    /** The last connection attempt failed; the next one starts within half a second. */
+    /**
+     * The last connection attempt has failed. The client normally tries again within 0.5 s. While
+     * it does not urgently need the member, it may back off for up to 5 s.
+     */
     DISCONNECTED
   }
 }

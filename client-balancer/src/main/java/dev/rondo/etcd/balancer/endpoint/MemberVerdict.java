@@ -1,31 +1,74 @@
 package dev.rondo.etcd.balancer.endpoint;
 
 /**
- * What the client thinks of a member. A verdict belongs to one connection, and ends with it, or as
- * soon as the member responds as it should. The manual's page "When a member fails" explains how
- * the client reacts to each kind of failure.
+ * The client's current assessment of one member's health. The verdict decides whether the member
+ * gets new calls, and whether the calls and watches that are waiting there fail over.
+ *
+ * <pre>{@code
+ * for (EndpointStatus status : connection.endpoints()) {
+ *   if (status.verdict() != MemberVerdict.HEALTHY) {
+ *     System.out.println(status.endpoint() + ": " + status.reason());
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>The client prefers members that are {@link #HEALTHY} or {@link #SLOW}. If there are none, it
+ * uses all connected members that are not {@link #SILENT}. It judges the members by their responses
+ * to calls and to <em>probes</em>, which are small test requests.
+ *
+ * <p>A verdict ends as soon as the member responds normally again. It is also discarded with the
+ * TCP connection, so a member is judged from scratch after a reconnect. For the effect of each kind
+ * of failure on an application, see "When a member fails" in Rondo's manual ({@code
+ * docs/guide/when-a-member-fails.md}).
  */
 public enum MemberVerdict {
-  /** Nothing speaks against the member. */
+  /** The client has detected no problem with the member. */
   HEALTHY,
-  /** It answers reads later than other members; see {@link PickPolicy#QUICKEST}. */
+  /**
+   * The member answers reads more slowly than the other members, so reads and new watches prefer
+   * other members. Only the policy {@link PickPolicy#QUICKEST} detects slow members.
+   */
   SLOW,
-  /** This client has asked it to defragment its store, and it responds to nothing until then. */
+  /**
+   * This client has asked the member to defragment its database. The member serves no other
+   * requests until it has finished, so calls prefer other members.
+   */
   DEFRAGMENTING,
-  /** It has not confirmed a heartbeat for two seconds, and no other member has done better. */
+  /**
+   * The member has not answered a watch heartbeat for 2 s, so its watches may be out of date, but
+   * no other member is known to be more up to date. A watch heartbeat is a small linearizable read
+   * that the client regularly sends to the member that serves its watches.
+   */
   STALE,
-  /** It sees no leader, or lets a write and a probe wait. No other member has done better. */
+  /**
+   * The member may have lost contact with a majority of the cluster. Either it reports that it has
+   * no leader, or a write or an authentication request is overdue there and the member does not
+   * answer a linearizable read either. This verdict does not say whether the other members have a
+   * quorum.
+   *
+   * <p>Calls prefer other members. If this member is the leader, the client holds new writes back
+   * until the member has confirmed its quorum or a new leader has been elected.
+   */
   NO_QUORUM,
   /**
-   * The member does not have the same data as the others. Either it does not answer linearizable
-   * reads while other members do, or etcd has raised the {@code CORRUPT} alarm for it. The reason
-   * beside the verdict says which.
+   * The member does not have the same data as the other members. Either it is lagging, and does not
+   * answer linearizable reads while other members do, or etcd has raised the {@code CORRUPT} alarm
+   * for it. The {@code reason} that comes with the verdict says which. Watches and linearizable
+   * reads fail over to other members.
    */
   BEHIND,
-  /** It cannot confirm a quorum, while other members can. */
+  /**
+   * The member cannot confirm a quorum, while other members can, so it is probably partitioned from
+   * the cluster. This verdict combines the evidence and the effects of {@link #NO_QUORUM} and
+   * {@link #BEHIND}.
+   */
   ISOLATED,
-  /** It does not respond to a probe, while another member does. */
+  /**
+   * The member does not respond to a probe although its TCP connection is open, while another
+   * member does respond. It may be frozen, or partitioned from the client. The member gets no new
+   * calls, and the calls that can be retried fail over.
+   */
   SILENT,
-  /** The endpoint has no connection, so there is no member to judge. */
+  /** The client has no connection to the member, and keeps trying to connect. */
   NOT_CONNECTED
 }

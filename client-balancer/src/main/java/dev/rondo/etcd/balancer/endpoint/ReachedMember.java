@@ -3,14 +3,17 @@ package dev.rondo.etcd.balancer.endpoint;
 import dev.rondo.etcd.api.MemberId;
 
 /**
- * A member to which the client has a connection, behind some endpoint.
+ * A member that the client is connected to through an endpoint; see {@link EndpointStatus#members}.
  *
  * @param id the ID that the member has reported
- * @param isLearner whether it is a learner, according to its latest report
- * @param isLeader whether it is the leader, according to the latest reports of all members
- * @param inFlight the number of calls and streams in flight there
- * @param verdict what the client thinks of the member
- * @param reason the evidence for that verdict, in one line for people. The text may change.
+ * @param isLearner whether the member is a learner (a non-voting member), according to its latest
+ *     status
+ * @param isLeader whether the member is the etcd leader, according to the latest status of all
+ *     members
+ * @param inFlight the number of calls and streams in flight at this member
+ * @param verdict the client's current assessment of the member's health
+ * @param reason a one-line explanation of the verdict. It is meant for people, and its wording may
+ *     change
  */
 public record ReachedMember(
     MemberId id,

@@ -9,16 +9,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Adds gRPC interceptors to a connection, and customizes its channel. Interceptors see every
- * attempt, including retries, but cannot replace the retry rules.
+ * Settings that add gRPC interceptors to the client and customize its gRPC channel. Create them
+ * with {@link #builder()}, and pass them to the client builder's {@code grpc} method. Immutable.
  *
- * <p>Rondo controls retries, name resolution, load balancing, credentials and the authority.
- * Changing them here breaks the connection.
+ * <p>Interceptors see every attempt, including retries, but cannot replace Rondo's retry rules. An
+ * interceptor must not block.
+ *
+ * <p>Do not change the channel's retries, name resolution, load balancing, credentials or
+ * authority. Rondo controls these itself, and changing them breaks the client.
  */
 public final class GrpcTuning {
   private final List<ClientInterceptor> interceptors;
 
-  // Not combined into one lambda: that would load gRPC's builder before the libraries are checked.
+  // A list instead of one combined lambda, because creating that lambda would load gRPC's builder
+  // class before the client has checked the library versions.
   private final List<Consumer<NettyChannelBuilder>> changes;
 
   private GrpcTuning(Builder builder) {
@@ -26,7 +30,7 @@ public final class GrpcTuning {
     this.changes = List.copyOf(builder.changes);
   }
 
-  /** Returns a builder without interceptors and changes. */
+  /** Returns a new builder, which has no interceptors and no channel customizations. */
   public static Builder builder() {
     return new Builder();
   }
@@ -39,7 +43,10 @@ public final class GrpcTuning {
     return interceptors;
   }
 
-  /** Returns the function that customizes the channel's builder after Rondo has configured it. */
+  /**
+   * Returns a function that applies all channel customizations, in the order in which they were
+   * added.
+   */
   public Consumer<NettyChannelBuilder> channel() {
     return builder -> changes.forEach(change -> change.accept(builder));
   }
@@ -50,28 +57,31 @@ public final class GrpcTuning {
         .formatted(interceptors.size(), changes.size());
   }
 
-  /** Builds a {@link GrpcTuning}. Not safe for use by many threads. */
+  /** Builds a {@link GrpcTuning}. Not thread-safe. */
   public static final class Builder {
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
     private final List<Consumer<NettyChannelBuilder>> changes = new ArrayList<>();
 
     private Builder() {}
 
-    /** Adds an interceptor. */
+    /** Adds an interceptor. As in gRPC, the interceptor that is added last is called first. */
     public Builder interceptor(ClientInterceptor interceptor) {
       requireNonNull(interceptor, "interceptor");
       interceptors.add(interceptor);
       return this;
     }
 
-    /** Calls {@code tuning} with the channel's builder after Rondo has configured it. */
+    /**
+     * Adds a function that customizes the gRPC channel. The client calls {@code tuning} with the
+     * channel's builder, after it has applied its own configuration.
+     */
     public Builder channel(Consumer<NettyChannelBuilder> tuning) {
       requireNonNull(tuning, "tuning");
       changes.add(tuning);
       return this;
     }
 
-    /** Returns the settings. */
+    /** Returns an immutable {@link GrpcTuning} with the current settings. */
     public GrpcTuning build() {
       return new GrpcTuning(this);
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A TLS context of Netty, for {@code Tls.Builder.nettyContext}. It may use the JDK's provider or
- * OpenSSL.
+ * Wraps a Netty {@link SslContext} that you have configured yourself, so that you can pass it to
+ * {@code Tls.Builder.nettyContext}. The context may use the JDK's TLS provider or OpenSSL.
  *
  * <pre>{@code
  * SslContext context = GrpcSslContexts.forClient().trustManager(new File("ca.pem")).build();
@@ -22,12 +22,13 @@ public final class NettySslContext {
   }
 
   /**
-   * Wraps {@code context}, which stays the caller's. Rondo never releases it; release one that is
-   * reference-counted after all connections that were given it are closed.
+   * Wraps {@code context}. The caller keeps ownership, and Rondo never releases the context. If the
+   * context is reference-counted, release it after you have closed all clients that use it.
    *
-   * @throws IllegalArgumentException if it is for servers, or does not offer HTTP/2 with ALPN
+   * @throws IllegalArgumentException if {@code context} is a server context, or does not offer
+   *     HTTP/2 with ALPN
    */
-  @SuppressWarnings("deprecation") // Netty shows the protocols in no other way
+  @SuppressWarnings("deprecation") // Netty has no other way to read the ALPN protocols
   public static NettySslContext of(SslContext context) {
     if (!Objects.requireNonNull(context, "context").isClient()) {
       throw new IllegalArgumentException(
@@ -44,7 +45,7 @@ public final class NettySslContext {
     return new NettySslContext(context);
   }
 
-  /** Returns the context that was given. */
+  /** Returns the wrapped context. */
   public SslContext context() {
     return context;
   }

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The libraries that an application may have in a version that is too old. */
+/**
+ * The libraries that Rondo needs, and that an application may have on its class path in a version
+ * that is too old.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // all lists come from List.of
 enum Library {
   GRPC(
@@ -36,7 +39,10 @@ enum Library {
   PROTOBUF("protobuf", "3.25.5", "protobuf-java", "com.google.protobuf.ByteString"),
   GUAVA("Guava", "30.0", "guava", "com.google.common.base.Preconditions");
 
-  /** The loader is null on the boot class path, where agents may be. */
+  /**
+   * The class loader in which to look for the libraries. Rondo's own class loader is null if Rondo
+   * is on the boot class path, as it may be in a Java agent.
+   */
   private static final ClassLoader LOADER =
       Objects.requireNonNullElseGet(
           Library.class.getClassLoader(), ClassLoader::getSystemClassLoader);
@@ -49,8 +55,10 @@ enum Library {
   /**
    * Describes a library.
    *
-   * @param artifacts a regular expression for the names of its jars, without the version
-   * @param classes one of each jar, which old versions have too
+   * @param artifacts a regular expression that matches the names of the library's jars, without the
+   *     version
+   * @param classes one class from each of the library's jars. These classes must also exist in old
+   *     versions
    */
   Library(String title, String oldest, String artifacts, String... classes) {
     this.title = title;
@@ -64,7 +72,7 @@ enum Library {
     return oldest;
   }
 
-  /** Returns the jars that its classes are loaded from. */
+  /** Returns the jars from which this library's classes are loaded. */
   List<LibraryJar> jars() {
     return classes.stream().flatMap(this::jarOf).distinct().toList();
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Explains a {@link LinkageError}. The error is about one class, but the text names all libraries
- * that do not fit, so that one change of the build is enough.
+ * Builds the error message for a {@link LinkageError}. The error itself concerns a single class,
+ * but the message lists all incompatible libraries, so that the user can fix the build in one step.
  */
 public final class LibraryAdvice {
   private static final String REMEDY =
@@ -17,16 +17,16 @@ public final class LibraryAdvice {
 
   private LibraryAdvice() {}
 
-  /** Returns the description of {@code error} for users. */
+  /** Returns a message for users that says which libraries are incompatible and what to do. */
   public static String of(LinkageError error) {
-    Throwable cause = error.getCause(); // of a class that could not be initialized
+    Throwable cause = error.getCause(); // set if a class failed to initialize
     return Problems.TEXT
         + ". The error was "
         + error
         + (cause == null || cause instanceof ClassNotFoundException ? "" : " (" + cause + ")");
   }
 
-  /** Searches the class path once, and only after an error. */
+  /** A lazy holder, so that the class path is searched only once, and only after an error. */
   private static final class Problems {
     static final String TEXT = problems();
   }

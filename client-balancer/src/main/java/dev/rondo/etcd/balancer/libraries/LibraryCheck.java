@@ -5,18 +5,19 @@ import io.grpc.LoadBalancer;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 
 /**
- * Finds incompatible libraries before gRPC does. gRPC would log "Panic!" and give up one channel
- * after the other.
+ * Detects incompatible libraries before gRPC runs into them. gRPC would only log "Panic!" and fail
+ * one channel after another.
  *
- * <p>It uses classes instead of reading versions, which repackaged jars lose. {@link LibraryAdvice}
- * reads them only to explain a failure.
+ * <p>The check uses classes from each library instead of reading version numbers, because
+ * repackaged jars lose their version numbers. {@link LibraryAdvice} reads the version numbers only
+ * to explain a failure.
  */
 public final class LibraryCheck {
   private LibraryCheck() {}
 
   /**
-   * Throws a {@link LinkageError} if gRPC or protobuf is too old, protobuf cannot encode on this
-   * JVM, or Netty's HTTP/2 does not fit its core.
+   * Throws a {@link LinkageError} if gRPC or protobuf is too old, if protobuf cannot encode
+   * messages on this JVM, or if Netty's HTTP/2 module does not match Netty's core modules.
    */
   public static void run() {
     for (Library library : Library.values()) {
@@ -36,10 +37,11 @@ public final class LibraryCheck {
   private static void use(Library library) {
     Object unused =
         switch (library) {
-          case GRPC -> LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY; // the newest API that we need
+          // the newest API that Rondo uses
+          case GRPC -> LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY;
           case NETTY -> new DefaultHttp2HeadersDecoder();
           case PROTOBUF -> StatusResponse.newBuilder().setVersion("3").build().toByteArray();
-          case GUAVA -> library; // gRPC uses it at once
+          case GUAVA -> library; // no check needed, because gRPC uses Guava immediately
         };
   }
 }

@@ -7,24 +7,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A jar with classes of a library.
+ * A jar file that contains classes of a library.
  *
- * @param name of the file
- * @param version numbers with dots between them; empty if the jar is not one of the library's own,
- *     since the name and the manifest of a merged jar have the version of the application
+ * @param name the file name
+ * @param version the version from the file name, such as {@code 1.68.1}. Empty if the jar is not
+ *     one of the library's own, because the name and the manifest of a fat jar have the
+ *     application's version
  */
 record LibraryJar(String name, Optional<String> version) {
-  /** The innermost jar: some launchers keep jars inside of jars. */
+  /** Matches the name of the innermost jar in a URL. Some launchers nest jars inside jars. */
   private static final Pattern JAR = Pattern.compile(".*/([^/]+\\.jar)!?/.*");
 
-  /** Returns the jar of a class file, or nothing if it is in a directory. */
+  /** Returns the jar that contains a class file, or empty if the class file is in a directory. */
   static Optional<LibraryJar> of(URL classFile, String artifacts) {
     Matcher jar = JAR.matcher(classFile.toString());
     if (!jar.matches()) {
       return Optional.empty();
     }
     String name = jar.group(1);
-    // some packagers put the group before the name
+    // Some packaging tools prefix the file name with the group ID.
     Matcher own =
         Pattern.compile("(?:.+\\.)?" + artifacts + "-(\\d{1,9}(?:\\.\\d{1,9})+).*").matcher(name);
     return Optional.of(

@@ -5,11 +5,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps Netty's support for Java Flight Recorder from leaking the class loader of an application.
+ * Keeps Netty's support for Java Flight Recorder from leaking an application's class loader.
  *
- * <p>Since 4.2.20, Netty adds a listener to the JVM's flight recorder, and nobody can remove that
- * listener. It keeps Netty's class loader alive after the application has been undeployed. The only
- * switch is a system property, which Netty reads once, when it initializes.
+ * <p>Since version 4.2.20, Netty adds a listener to the JVM's flight recorder, and there is no way
+ * to remove that listener. The listener keeps Netty's class loader alive after the application has
+ * been undeployed. The only way to turn this off is a system property, which Netty reads once,
+ * during its initialization.
  */
 public final class NettyFlightRecorder {
   // The shaded client relocates both names together with Netty's classes.
@@ -19,8 +20,9 @@ public final class NettyFlightRecorder {
   private NettyFlightRecorder() {}
 
   /**
-   * Initializes Netty without its flight recorder events, if Netty's class loader can be unloaded.
-   * Has no effect if the property is set, or if the application has used Netty before.
+   * Initializes Netty with its flight recorder events disabled, if Netty's class loader can be
+   * unloaded. Has no effect if the system property is already set, or if the application has
+   * already used Netty.
    */
   public static void disableIfUndeployable() {
     try {
@@ -30,11 +32,15 @@ public final class NettyFlightRecorder {
         initializeWithSwitchOff(ownLoader);
       }
     } catch (ClassNotFoundException | SecurityException e) {
-      // LibraryCheck reports a missing Netty, and a security manager may forbid the property.
+      // Ignored. LibraryCheck reports it if Netty is missing, and a security manager may deny
+      // access to the property.
     }
   }
 
-  /** The property must not stay set, because other applications in this JVM would read it too. */
+  /**
+   * Sets the property only while Netty initializes, because other applications in this JVM would
+   * read it too.
+   */
   private static void initializeWithSwitchOff(ClassLoader loader) throws ClassNotFoundException {
     System.setProperty(SWITCH, "false");
     try {

@@ -6,11 +6,18 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Field;
 import java.util.List;
 
-/** Explains a JVM that denies {@code sun.misc.Unsafe} to a library that needs it. */
+/**
+ * Detects that the JVM denies access to {@code sun.misc.Unsafe}, and builds the advice for the
+ * libraries that need it.
+ */
 final class UnsafeAccess {
   private UnsafeAccess() {}
 
-  /** Tries it, because the default depends on the JDK, and a class gives its reason only once. */
+  /**
+   * Returns whether the JVM denies memory access through {@code Unsafe}. This method tries such an
+   * access itself, because the default depends on the JDK version, and because a class that fails
+   * to initialize reports the cause only the first time.
+   */
   static boolean isDenied() {
     try {
       Class<?> unsafe = Class.forName("sun.misc.Unsafe");

@@ -1,7 +1,9 @@
 /**
- * Finds libraries of the application that do not fit, and names them. Start at {@link
- * dev.rondo.etcd.balancer.libraries.LibraryCheck}. {@code NettyFlightRecorder} works around a class
- * loader leak in Netty. Not for users.
+ * Detects incompatible versions of gRPC, Netty, protobuf and Guava on the application's class path,
+ * and tells the user which libraries to change. Internal; not for use by applications.
+ *
+ * <p>Start with {@link dev.rondo.etcd.balancer.libraries.LibraryCheck}. {@code NettyFlightRecorder}
+ * is unrelated to that check, and works around a class loader leak in Netty.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.libraries;

@@ -20,13 +20,18 @@ import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.Status;
 
 /**
- * Sends calls elsewhere, as the {@link RoutingRules} say: it evicts them, so that they are retried,
- * or copies them. A call moves once as soon as its member is overtaken. After that it has to be
- * stuck.
+ * Fails over calls that are waiting at a faulty member, according to the {@link RoutingRules}. It
+ * either evicts an attempt (cancels it, so that the call is retried on another member), or hedges a
+ * read (sends a copy while the original keeps waiting).
  *
- * <p>Behind a balancer of requests, "elsewhere" is the same connection. A read of one key costs
- * little, and needs only room in the budget. Any other call may be late because it is large, so
- * probes have to show first that a member is faulty.
+ * <p>If a call's member is <em>overtaken</em>, which means that other members have been shown to do
+ * better, the call's first failover can be immediate. For any further failover, the call must also
+ * be <em>stuck</em>, which means that it has waited far longer than usual.
+ *
+ * <p>Behind an L7 load balancer, the retry or the copy is sent on the same connection, so that the
+ * load balancer chooses a member again. A single-key read is cheap, so it is hedged whenever it is
+ * overdue and the budget allows. Any other call may be slow just because it is large, so it is only
+ * repeated after probes have shown that a member is faulty.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -67,9 +72,11 @@ final class CallMover {
   }
 
   /**
-   * Looks at the attempts on one connection.
+   * Checks each attempt that is in flight on {@code connection}, and evicts or hedges it if
+   * necessary. Called once per tick.
    *
-   * @param witness the same connection, or another one if it takes no more probes
+   * @param witness the connection on which probes are sent. This is {@code connection} itself, or
+   *     another connection if {@code connection} has ended
    */
   void check(EndpointConnection connection, MonitoredConnection witness) {
     if (findLostWrites(connection, witness.connection())) {
@@ -98,9 +105,11 @@ final class CallMover {
   }
 
   /**
-   * Counts a tick for the writes of a connection, and returns whether the witness should get a
-   * quorum probe. Raft does not tell a follower that a forwarded write was dropped, so etcd would
-   * respond only after its own timeout of seven seconds.
+   * Advances the detection of lost writes by one tick for the writes on {@code connection}, and
+   * returns whether a quorum probe should be sent on {@code witness}.
+   *
+   * <p>Raft does not tell a follower that a forwarded write was dropped. Without this detection, a
+   * lost write would only fail after etcd's own timeout of 7 s.
    */
   static boolean findLostWrites(EndpointConnection connection, EndpointConnection witness) {
     if (!witness.isFree()
@@ -113,7 +122,8 @@ final class CallMover {
     for (AttemptStream stream : connection.attempts()) {
       PendingWrite write = stream.attempt().write();
       if (write != null && stream.isUnanswered()) {
-        if (stream.isLogin() && !connection.isEnded()) { // without a token, no leader may be named
+        // without a token, the client may not be told the new leader
+        if (stream.isLogin() && !connection.isEnded()) {
           write.loginMetElection(stream.hasMetElection(), connection.health(), stream.startNanos());
         }
         isProbeDue |= write.tick(stream.waitedAfterAllUploads(), witness.health());
@@ -122,7 +132,7 @@ final class CallMover {
     return isProbeDue;
   }
 
-  /** Sends a copy of a read, to another member if there is one, unless the budget is used up. */
+  /** Hedges a read unless the budget is used up. The copy goes to another member if possible. */
   void copy(AttemptStream read, Hedge hedge, Budget budget) {
     if (budget.trySpend()) {
       read.copySent();
@@ -130,14 +140,18 @@ final class CallMover {
     }
   }
 
-  /** Copies that were sent during an election could not help, and are needed just after it. */
+  /**
+   * Refills the budget for hedged reads behind an L7 load balancer. Copies that were sent during
+   * the election have used up the budget without helping, and the budget is needed right after the
+   * election.
+   */
   void leaderChanged() {
     balancedCopies.earn(BalancerLimits.COPIES.burst());
   }
 
   private boolean mustLeave(AttemptStream call, boolean isStuck, MemberVerdict verdict) {
     CallAttempt attempt = call.attempt();
-    // A write that is given up is not retried, so it needs no leader, only a member that answers.
+    // An abandoned write is not retried, so no leader is required, only a voter that responds.
     RequiredMember required =
         call.mayMove() ? attempt.request().requiredMember() : RequiredMember.VOTERS;
     boolean isLinearizable =
@@ -147,7 +161,11 @@ final class CallMover {
         && RoutingRules.mustLeave(traffic, verdict, balancer.targets().get().verdicts(required));
   }
 
-  /** A write that cannot be retried is stuck only once the other members have a new leader. */
+  /**
+   * Returns whether the call has waited long enough to count as stuck. A write that cannot be
+   * retried is stuck only after the other members have elected a new leader, and that leader has
+   * had time to commit the write.
+   */
   private static boolean isStuck(AttemptStream call) {
     MemberHealth health = call.connection().health();
     if (call.isLogin()) {
@@ -169,7 +187,10 @@ final class CallMover {
     return call.isWrite() || call.isLogin() ? NO_QUORUM : CANNOT_READ;
   }
 
-  /** Has a balancer of requests choose again. */
+  /**
+   * Sends an overdue call to the L7 load balancer again, so that the load balancer may route it to
+   * another member. Also cancels requests for reads that have already been answered.
+   */
   private void repeatIfLate(AttemptStream call, MonitoredConnection witness) {
     CallAttempt attempt = call.attempt();
     Hedge hedge = attempt.hedge();
@@ -180,10 +201,11 @@ final class CallMover {
     if (attempt.isSuperseded()) {
       if (call.waited() > limits.lateAtBalancer()) {
         balancedCopies.earn(2 * call.copies());
-        call.evict(ANSWERED); // or a frozen member would collect all streams of the connection
+        call.evict(ANSWERED); // otherwise a frozen member would tie up all HTTP/2 streams
       }
     } else if (hedge != null) {
-      // The uploads ahead of a read may be stuck at a faulty member, and a copy does no harm.
+      // Limit the extra time that a read gets for large requests ahead of it. Those requests may be
+      // stuck at a faulty member, and hedging the read does no harm.
       long waited = Math.max(call.waited(), call.age() - Limits.MAX_ESTIMATE);
       long due = (call.copies() + 1) * pause;
       if (hedge.isSmall()

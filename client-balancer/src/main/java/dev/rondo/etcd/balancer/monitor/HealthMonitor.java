@@ -20,8 +20,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has all members judged at each tick, while a response is due, and carries out the rulings: it
- * sends the probes, has attempts moved, and disconnects.
+ * Drives fault detection and failover for all connections of one gRPC channel.
+ *
+ * <p>While any response is outstanding, the monitor runs every 50 ms, which is called a
+ * <em>tick</em>. At each tick, it lets {@link ClusterHealth} judge all members, and then acts on
+ * the results: it sends probes, fails over calls and streams, and disconnects unresponsive members.
+ * The monitor also probes idle connections periodically.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -53,37 +57,47 @@ public final class HealthMonitor {
     this.cluster = new ClusterHealth(settings, clock, timers.scheduler(), latency);
   }
 
-  /** Returns the health for a new connection. */
+  /** Creates the object that holds the evidence and the verdict for a new connection. */
   public MemberHealth newHealth() {
     return new MemberHealth(cluster);
   }
 
-  /** Monitors a connection until it has ended. */
+  /**
+   * Starts monitoring a connection. The connection is dropped from the monitor once it has ended
+   * and no attempt is left on it.
+   */
   public void add(MonitoredConnection member) {
-    members.removeIf(MonitoredConnection::isOver); // there may be no ticks that would
+    members.removeIf(MonitoredConnection::isOver); // an idle client has no ticks that do this
     members.add(member);
     if (warmTimer == null) {
       keepWarm();
     }
   }
 
-  /** Compares the latency of these connections from now on, and copies their late reads. */
+  /**
+   * Sets the connections whose latencies are compared, and whose overdue reads are hedged.
+   *
+   * @param voters the subset of {@code all} that leads to voting members
+   */
   public void compareLatency(List<EndpointConnection> all, List<EndpointConnection> voters) {
     latency.update(all, voters);
   }
 
-  /** See {@link EndpointConnection#leaderChanged}. */
+  /** Handles an etcd election; see {@link EndpointConnection#leaderChanged}. */
   public void leaderChanged(boolean hasLeader) {
     members.forEach(member -> member.connection().leaderChanged(hasLeader));
     calls.leaderChanged();
   }
 
-  /** Has the members judged at the next tick, although no response may be due. */
+  /** Schedules a tick, so that the members are judged even if no response is outstanding. */
   public void recheck() {
     clock.start();
   }
 
-  /** Returns whether a write is in flight, also at a member that was disconnected. */
+  /**
+   * Returns whether a write is in flight on any connection, including a connection whose member has
+   * been disconnected.
+   */
   public boolean hasWrites() {
     return members.stream().anyMatch(member -> member.connection().has(AttemptStream::isWrite));
   }
@@ -93,14 +107,14 @@ public final class HealthMonitor {
     members.forEach(member -> states.put(member.health(), member.poll()));
     long pause = cluster.judge(states);
 
-    List<MonitoredConnection> judged = List.copyOf(members); // the balancer may add one
+    List<MonitoredConnection> judged = List.copyOf(members); // callbacks may add a connection
     boolean isChanged = false;
     for (MonitoredConnection member : judged) {
       member.sendWantedProbes();
       isChanged |= member.health().takeVerdictChange();
     }
     if (isChanged) {
-      balancer.onVerdictChanged().run(); // before attempts leave, so that they find other members
+      balancer.onVerdictChanged().run(); // update routing first, so that retries avoid the member
     }
     judged.forEach(this::moveCalls);
     streams.check(judged);
@@ -119,7 +133,12 @@ public final class HealthMonitor {
     calls.check(member.connection(), member.connection().isEnded() ? standIn(member) : member);
   }
 
-  /** A member that stops takes no probes, and nginx retires a connection after 1,000 requests. */
+  /**
+   * Returns a usable connection on which to send probes in place of one that has ended, or {@code
+   * ended} itself if there is none. A connection can end while calls are still in flight on it: a
+   * member that is shutting down accepts no new requests, and nginx retires a connection after
+   * 1,000 requests.
+   */
   private MonitoredConnection standIn(MonitoredConnection ended) {
     return members.stream().filter(other -> other.connection().isFree()).findFirst().orElse(ended);
   }
@@ -131,8 +150,8 @@ public final class HealthMonitor {
   }
 
   /**
-   * Probes idle connections from time to time. This keeps NATs and firewalls from dropping them,
-   * and detects dropped connections before a call uses them.
+   * Probes idle connections periodically. This keeps NATs and firewalls from dropping them, and
+   * detects a dropped connection before a call uses it.
    */
   private void keepWarm() {
     for (MonitoredConnection member : members) {
@@ -157,7 +176,7 @@ public final class HealthMonitor {
     latency.stop();
   }
 
-  /** Ends all remaining attempts without gRPC. */
+  /** Fails all remaining attempts directly, without waiting for gRPC to end them. */
   public void endCalls() {
     members.forEach(member -> member.connection().endCalls());
   }

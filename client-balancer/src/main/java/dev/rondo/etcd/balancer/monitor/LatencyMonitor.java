@@ -19,9 +19,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Sends a copy of each late read to a second member, and has a {@link SlowMemberDetector} for each
- * {@link ReadPath} find the members that reads should avoid. One timer looks at all reads in
- * flight, because a timer for each would cost more than the rest of the balancer.
+ * Hedges overdue reads by sending a copy to a second member. It also runs a {@link
+ * SlowMemberDetector} for each {@link ReadPath}, to find the members that reads should avoid.
+ *
+ * <p>A single timer checks all reads in flight, because a timer for each read would cost more than
+ * the rest of the load balancing.
  *
  * <p>Runs in gRPC's synchronization context, except for the methods of {@link ReadObserver}.
  */
@@ -31,7 +33,7 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
   private final SlowMemberDetector local;
   private final SlowMemberDetector quorum;
   private final TickClock clock;
-  private final Set<EndpointConnection> announced = new HashSet<>(); // as slow
+  private final Set<EndpointConnection> announced = new HashSet<>(); // reported as slow
 
   /** Creates a monitor without connections. */
   LatencyMonitor(
@@ -50,7 +52,12 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
     return path == ReadPath.LOCAL ? local : quorum;
   }
 
-  /** Sets the connections that are ready, and those of them that lead to voters. */
+  /**
+   * Sets the connections to compare.
+   *
+   * @param all the connections that are ready
+   * @param voters the subset of {@code all} that leads to voting members
+   */
   void update(List<EndpointConnection> all, List<EndpointConnection> voters) {
     local.update(all);
     quorum.update(voters);
@@ -99,7 +106,7 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
     return onLateTick();
   }
 
-  /** Sends the copies that the budget allows, and returns whether a read is late. */
+  /** Hedges the overdue reads as far as the budget allows, and returns whether any is overdue. */
   private boolean hedgeLateReads(ReadPath path) {
     SlowMemberDetector detector = detector(path);
     long limit = clock.nanoTime() - detector.lateAfter();
@@ -125,7 +132,10 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
                 other != late && other.isFree() && RoutingRules.isSound(other.health().verdict()));
   }
 
-  /** A read that may be large is copied only if a probe shows that it is not late for its size. */
+  /**
+   * Hedges a read, at most once. A read that may be large could be overdue just because of its
+   * size, so it is only hedged if a probe has stalled at its member too.
+   */
   private void hedge(AttemptStream stream, EndpointConnection late, SlowMemberDetector detector) {
     Hedge hedge = stream.attempt().hedge();
     if (hedge != null && stream.copies() == 0 && (hedge.isSmall() || detector.hasStalled(late))) {

@@ -7,11 +7,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The balancer, as its {@link HealthMonitor} sees it. Used in gRPC's synchronization context.
+ * The parts of the gRPC load balancer that its {@link HealthMonitor} needs. Used in gRPC's
+ * synchronization context.
  *
- * @param targets returns the connections that new attempts get
- * @param leaderId returns 0 if there is no leader, or it is unknown
- * @param onVerdictChanged runs when new attempts may have to go to other members than before
+ * @param targets returns the connections to which new attempts are routed
+ * @param leaderId returns the ID of the etcd leader, or 0 if there is no leader or it is unknown
+ * @param onVerdictChanged runs when a verdict has changed, so that the routing can be updated
+ * @param events receives the events about slow members
  */
 public record MonitoredBalancer(
     Supplier<PickTargets> targets,

@@ -19,10 +19,10 @@ import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.NettyView;
 
 /**
- * A connection, and what the {@link HealthMonitor} needs to look after it.
+ * A connection, together with the probers and callbacks that the {@link HealthMonitor} uses for it.
  *
- * @param pulse shows whether the event loop of the connection keeps up
- * @param onUnresponsive runs when the member has not responded to a probe
+ * @param pulse shows whether the connection's event loop is keeping up with its work
+ * @param onUnresponsive runs when the member has not responded to a probe, and must be disconnected
  */
 public record MonitoredConnection(
     EndpointConnection connection,
@@ -33,7 +33,7 @@ public record MonitoredConnection(
     EventLoopPulse pulse,
     Runnable onUnresponsive) {
 
-  /** Gives a connection its probers. */
+  /** Creates the probers for a connection, and bundles them with the connection. */
   public static MonitoredConnection of(
       EndpointConnection connection, ProbeSender probes, NettyView netty, Runnable onUnresponsive) {
     return new MonitoredConnection(
@@ -54,12 +54,12 @@ public record MonitoredConnection(
     return quorum.canConfirm() && RoutingRules.isSound(health().verdict());
   }
 
-  /** Returns whether the connection has ended, and nothing waits there. */
+  /** Returns whether the connection has ended, and no attempt is left on it. */
   boolean isOver() {
     return connection.isEnded() && !connection.needsTicks();
   }
 
-  /** Returns the state of the connection. Called once in a tick. */
+  /** Returns the current state of the connection. Called once per tick. */
   ConnectionState poll() {
     return connection.state(quorum.canConfirm(), health().isProbed() ? pulse.poll() : 0);
   }
@@ -83,7 +83,8 @@ public record MonitoredConnection(
   }
 
   /**
-   * Returns whether a member behind this balancer of requests is faulty, and if not, looks for one.
+   * Returns whether probes have recently shown that a member behind this L7 load balancer is
+   * faulty. If they have not, sends another probe to look for a faulty member.
    */
   boolean isFaultShown() {
     if (!health().hasFaultyMember()) {
@@ -92,7 +93,7 @@ public record MonitoredConnection(
     return health().hasFaultyMember();
   }
 
-  /** Sends a probe along this path, and records its time. */
+  /** Sends a probe that takes the given path, and records its latency. */
   void measure(ReadPath path) {
     probes.expectResponse();
     switch (path) {

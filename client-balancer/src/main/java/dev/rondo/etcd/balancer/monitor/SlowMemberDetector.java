@@ -19,13 +19,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the verdicts about the members up to date for one {@link ReadPath}. It runs a {@link
- * LatencyComparison} when reads raise a doubt, and at doubling intervals while a member is slow.
- * Equal members get no probes.
+ * Decides which members are slow on one {@link ReadPath}. It runs a {@link LatencyComparison},
+ * which probes all members in rounds, when reads suggest that a member is slow. While a member is
+ * slow, it repeats the comparison at doubling intervals. As long as the members are equally fast,
+ * it sends no further probes.
  *
- * <p>Runs in gRPC's synchronization context, except for {@link #readCompleted}. Its timers are
- * random, so that clients do not act in step with each other, or with the period of a throttled
- * member.
+ * <p>The intervals are randomized, so that clients do not synchronize with each other, or with the
+ * throttling period of a member whose CPU is limited.
+ *
+ * <p>Runs in gRPC's synchronization context, except for {@link #readCompleted}.
  */
 final class SlowMemberDetector {
   private final ReadPath path;
@@ -36,23 +38,23 @@ final class SlowMemberDetector {
   private final BiConsumer<EndpointConnection, ReadPath> probe;
   private final Runnable onVerdicts;
   private List<EndpointConnection> connections = List.of();
-  private List<MemberLatency> members = List.of(); // of the connections
-  private List<MemberLatency> slow = List.of(); // among the members
-  private @Nullable LatencyComparison comparison; // null between two
-  private @Nullable Timer next; // round or recheck
-  private boolean isCausedByReads; // the current comparison
-  private boolean hasNewMember; // since the last comparison
-  private int probes; // since all members were in turn, or one has returned
-  private long pause = SlowLimits.ROUND; // before the next comparison that needs no reads
-  private long overdrawnRest; // after the latest false alarm
+  private List<MemberLatency> members = List.of(); // one for each connection
+  private List<MemberLatency> slow = List.of(); // a subset of members
+  private @Nullable LatencyComparison comparison; // null unless a comparison is running
+  private @Nullable Timer next; // ends the current round, or starts the next comparison
+  private boolean isCausedByReads; // whether reads have triggered the current comparison
+  private boolean hasNewMember; // whether a member was added since the last comparison
+  private int probes; // sent since no member was slow, or since a slow member last recovered
+  private long pause = SlowLimits.ROUND; // delay before the next timer-driven comparison
+  private long overdrawnRest; // least time between comparisons while the budget is overdrawn
   private long comparedAt;
-  private long changedAt; // the verdicts
+  private long changedAt; // when the set of slow members last changed
 
   /**
    * Creates a detector without members.
    *
-   * @param probe sends a probe along the path
-   * @param onVerdicts runs when verdicts may have changed
+   * @param probe sends a probe on the given connection and path
+   * @param onVerdicts runs when the set of slow members may have changed
    */
   SlowMemberDetector(
       ReadPath path,
@@ -65,7 +67,7 @@ final class SlowMemberDetector {
     this.probe = probe;
     this.onVerdicts = onVerdicts;
     this.comparedAt = scheduler.nanoTime() - SlowLimits.REST;
-    budget.spend(budget.tokens()); // reads have to earn it first
+    budget.spend(budget.tokens()); // start empty; completed reads fill the budget
   }
 
   void readCompleted() {
@@ -73,7 +75,9 @@ final class SlowMemberDetector {
   }
 
   /**
-   * Returns when a read is late. The best member decides, because stalls are usual for a slow one.
+   * Returns the time, in nanoseconds, after which a read is overdue. This is the shortest threshold
+   * among the members that are not slow. A slow member's own threshold would be too long, because
+   * stalls are normal for that member.
    */
   long lateAfter() {
     long best = Long.MAX_VALUE;
@@ -109,7 +113,8 @@ final class SlowMemberDetector {
     }
     slow = members.stream().filter(MemberLatency::isSlow).toList();
     Timer.stop(next);
-    // For watches, the distance must be known without any read.
+    // A new member is compared on the local path even if there are no reads, because new watches
+    // are routed by the distance to each member.
     if (comparison != null || !slow.isEmpty() || (hasNewMember && path == ReadPath.LOCAL)) {
       comparison = null;
       pause = SlowLimits.ROUND;
@@ -117,7 +122,10 @@ final class SlowMemberDetector {
     }
   }
 
-  /** Starts a comparison if reads raise a doubt, or if many have avoided a slow member. */
+  /**
+   * Starts a comparison if reads suggest that a member is slow, or if enough reads have avoided a
+   * slow member to justify checking whether it has recovered.
+   */
   void check(boolean isReadLate) {
     if (comparison != null) {
       return;
@@ -138,14 +146,21 @@ final class SlowMemberDetector {
     }
   }
 
-  /** A member that is far from this client is likely to be slow for linearizable reads too. */
+  /**
+   * Returns whether a new member should be compared as soon as there are reads. That is the case if
+   * any member is far from this client, since a distant member is likely to be slow for
+   * linearizable reads too.
+   */
   private boolean needsFirstComparison() {
     return hasNewMember
         && reads.get() > 0
         && connections.stream().anyMatch(each -> each.health().isSlow(ReadPath.LOCAL));
   }
 
-  /** Returns whether the member has just let a probe wait, while another one has answered. */
+  /**
+   * Returns whether a probe has stalled at this member in the current comparison, while another
+   * member has answered.
+   */
   boolean hasStalled(EndpointConnection connection) {
     return comparison != null
         && comparison.hasStalled(connection.health().latency(path), scheduler.nanoTime());
@@ -165,7 +180,11 @@ final class SlowMemberDetector {
     }
   }
 
-  /** With few reads no verdict is urgent, and a fleet must not queue behind its probes. */
+  /**
+   * Returns whether the comparison should be postponed because there are few reads and probes are
+   * slow. With few reads the result is not urgent, and the probes of a large fleet of clients would
+   * only lengthen the queues at the members.
+   */
   private boolean canWait(long probeTime) {
     return reads.get() < SlowLimits.FEW_READS && probeTime > SlowLimits.QUEUED;
   }
@@ -188,9 +207,9 @@ final class SlowMemberDetector {
     if (!isAnswered && canWait(scheduler.nanoTime() - start)) {
       postpone();
     } else if (!isAnswered && latest.stream().anyMatch(TimedProbe::isInFlight)) {
-      schedule(() -> endRound(running, start), SlowLimits.ROUND); // no member is ahead yet
+      schedule(() -> endRound(running, start), SlowLimits.ROUND); // no member has answered yet
     } else if (!isAnswered || connections.stream().anyMatch(EndpointConnection::isTransferring)) {
-      end(); // the probes have failed, or queued behind a large message of this client
+      end(); // the probes have failed, or were delayed by a large message of this client
     } else {
       judge(running);
     }
@@ -221,11 +240,14 @@ final class SlowMemberDetector {
     pause = budget.tokens() < 0 ? SlowLimits.RECHECK : Limits.PROMPT;
     end();
     if (hasReturn && budget.tokens() >= 0) {
-      compare(); // the others may be slow beside the member that has returned
+      compare(); // other members may be slow compared with the one that has recovered
     }
   }
 
-  /** Probes that have found a slow member are free. The budget pays for the others. */
+  /**
+   * Charges the probes to the budget if they were caused by a false alarm. Probes that have found a
+   * slow member are free.
+   */
   private void settleProbes(boolean isFalseAlarm) {
     if (isFalseAlarm) {
       budget.spend(probes);
@@ -234,7 +256,10 @@ final class SlowMemberDetector {
     probes = 0;
   }
 
-  /** Reads ask for another comparison by themselves, but watches do not. */
+  /**
+   * Ends the comparison without a result. On the local path, schedules another one, because a
+   * client that only has watches makes no reads that would trigger it.
+   */
   private void postpone() {
     end();
     if (path == ReadPath.LOCAL && slow.isEmpty()) {
@@ -255,7 +280,7 @@ final class SlowMemberDetector {
     pause = Math.min(2 * pause, Limits.IDLE);
   }
 
-  /** Sets the next step, after a random time between a half and one and a half of {@code mean}. */
+  /** Schedules the next step after a random delay between 0.5 and 1.5 times {@code mean}. */
   private void schedule(Runnable step, long mean) {
     Timer.stop(next);
     next = timers.schedule(step, (long) (mean * (0.5 + scheduler.random().nextDouble())));

@@ -24,19 +24,21 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has long-lived streams reopened elsewhere, as the {@link RoutingRules} say. It advises their
- * owners to move them, and evicts them only in the end.
+ * Fails over long-lived streams (watches and lease renewals), according to the {@link
+ * RoutingRules}. It first advises a stream's owner to reopen the stream on another member, and
+ * evicts (cancels) the stream only as a last resort.
  *
- * <p>Each move beyond the budget doubles the time for which streams wait before the next one. So
- * they do not wander on a busy machine, or if it is they that stall each member, as a watch with a
- * long past does.
+ * <p>Failovers are limited by a budget, and each failover beyond the budget doubles the delay
+ * before the next one. This keeps streams from bouncing between members on a busy machine, or when
+ * the streams themselves stall each member, as a watch that replays a long history does.
  *
- * <p>Behind a balancer of requests, "elsewhere" is the same connection. A stream is stuck there if
- * its first request or a renewal is not answered, or if it does not reach the revision of other
- * responses. It moves once a later probe has been answered.
+ * <p>Behind an L7 load balancer, the stream is reopened on the same connection, so that the load
+ * balancer chooses a member again. There, a stream counts as stuck if its first request or a
+ * renewal is not answered, or if it does not reach the revision that the client has seen in other
+ * responses. A stuck stream fails over once a probe that was sent later has been answered.
  *
- * <p>Each tick also updates the {@link StreamFreshness} of watches. Runs in gRPC's synchronization
- * context.
+ * <p>At each tick, this class also updates the {@link StreamFreshness} of watch streams. Runs in
+ * gRPC's synchronization context.
  */
 final class StreamMover {
   private static final Status MISDIRECTED =
@@ -47,14 +49,14 @@ final class StreamMover {
       Status.UNAVAILABLE.withDescription(
           "moved away from the member, because etcd has raised the CORRUPT alarm for it");
 
-  /** The ticks in a row in which one stream is badly served. */
+  /** A series of consecutive ticks in which one stream is stuck, or its member is faulty. */
   private static final class Episode {
     final Budget budget;
-    final int tokens; // at the start
+    final int tokens; // the budget's balance when the episode started
     final long startNanos;
     long length = -TICK;
-    long nextAdvice; // 0 before the first
-    boolean isOvertaken; // by a probe
+    long nextAdvice; // the length at which the owner is next advised to move; initially 0
+    boolean isOvertaken; // whether a request sent during this episode has confirmed a quorum
 
     Episode(Budget budget, long startNanos) {
       this.budget = budget;
@@ -75,7 +77,10 @@ final class StreamMover {
       return isDue;
     }
 
-    /** Streams that are badly served at the same time pay only once. */
+    /**
+     * Charges one failover to the budget, unless the balance has already dropped during this
+     * episode. Streams that are affected at the same time are therefore charged only once.
+     */
     void pay() {
       if (budget.tokens() >= tokens && 1 - budget.tokens() < MoveLimits.MAX_STREAM_DOUBLINGS) {
         budget.spend(1);
@@ -119,12 +124,12 @@ final class StreamMover {
         health.balancesStreams()
             && member.connection().isFree()
             && isStuck(member, attempt, stream);
-    if (stream.readableKey() != null) { // it has a watch
+    if (stream.readableKey() != null) { // the stream carries a watch
       updateFreshness(member, attempt, stream);
     }
     stream.setStale(health.wants(WantedAction.MARK_STALE) || stream.progress().isStale());
     if (health.isCorrupt() && !stream.isRenewal() && hasHealthyVoter()) {
-      attempt.leave(CORRUPT); // the owner cannot choose to stay, and the move needs no budget
+      attempt.leave(CORRUPT); // the owner cannot choose to stay, and no budget is charged
       health.clock().start();
       return;
     }
@@ -132,7 +137,7 @@ final class StreamMover {
       if (earlier != null
           && !health.isBalancer()
           && 2 * (earlier.length + TICK) >= earlier.patience()) {
-        earlier.pay(); // a stall that has almost caused a move shows that the patience is too short
+        earlier.pay(); // the stall almost caused a failover, so lengthen the next delay
       }
       return;
     }
@@ -179,7 +184,7 @@ final class StreamMover {
       freshness.lineIsBusy(confirmedAt, now);
     }
     if (!freshness.tick(confirmedAt, latest, now)) {
-      health.clock().start(); // a later tick may find the stream quiet
+      health.clock().start(); // tick again, to notice when the stream has become idle
     }
     if (freshness.wantsRevision(confirmedAt)) {
       member
@@ -188,7 +193,11 @@ final class StreamMover {
     }
   }
 
-  /** The owner may have taken its time. Called on any thread. */
+  /**
+   * Evicts the stream if the reason for the failover still holds. The stream's owner may have
+   * waited for a while before calling this, and the member may have recovered meanwhile. Called on
+   * any thread.
+   */
   private static void moveIfStillNeeded(
       MonitoredConnection member, AttemptStream attempt, Status why) {
     if (member.health().isBalancer() || RoutingRules.isOvertaken(member.health().verdict())) {
@@ -197,7 +206,11 @@ final class StreamMover {
     }
   }
 
-  /** Another member would only forward renewals to the leader, and one at a time. */
+  /**
+   * Returns whether the stream must fail over because of its member's verdict. A renewal stream
+   * stays at the leader, because any other member would only forward the renewals to the leader,
+   * one at a time.
+   */
   private boolean mustLeave(MonitoredConnection member, MonitoredStream stream) {
     long leader = balancer.leaderId().getAsLong();
     boolean isLeader = leader != 0 && leader == member.connection().member().memberId();
@@ -210,8 +223,9 @@ final class StreamMover {
   }
 
   /**
-   * Counts a tick for a stream at a balancer of requests. Without a faulty member, it gets twice
-   * the time.
+   * Advances the progress tracking of a stream behind an L7 load balancer by one tick, and returns
+   * whether the stream is stuck. The stream gets twice as much time unless probes have shown that a
+   * member is faulty.
    */
   private static boolean isStuck(
       MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
@@ -230,8 +244,9 @@ final class StreamMover {
   }
 
   /**
-   * After the probe, the stream gets one more tick, because members answer in any order after a
-   * stall.
+   * Returns whether the L7 load balancer has sent a stuck stream to a faulty member. The evidence
+   * is that a later probe has been answered. After that response, the stream gets one more tick,
+   * because members answer in any order after a stall.
    */
   private static boolean isMisdirected(MonitoredConnection member, Episode episode) {
     boolean wasOvertaken = episode.isOvertaken;

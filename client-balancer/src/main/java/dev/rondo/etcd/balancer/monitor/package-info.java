@@ -1,9 +1,10 @@
 /**
- * Acts on the verdicts about members. Not for users.
+ * Runs the fault detection, and fails over calls and streams according to each member's verdict.
+ * Internal; not for use by applications.
  *
- * <p>{@code HealthMonitor} has the tick. {@code CallMover} and {@code StreamMover} send attempts
- * elsewhere. {@code LatencyMonitor} finds late reads and slow members, by the rules of the package
- * {@code latency}.
+ * <p>Start with {@code HealthMonitor}, which has all members judged every 50 ms. {@code CallMover}
+ * fails over calls, and {@code StreamMover} fails over streams. {@code LatencyMonitor} hedges
+ * overdue reads and finds slow members, using the rules in the package {@code latency}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.monitor;

@@ -8,23 +8,26 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The end of a call.
+ * Describes a finished call: how long it took, and whether it failed.
  *
- * @param duration the time since its start, with all retries and waits
- * @param failure why it failed; empty if it has succeeded. If the caller has given up, this is an
- *     {@link EtcdException} with {@link Code#CANCELLED}. Its message may name a key, so prefer
- *     {@link #code} for tags and spans
+ * @param duration the time from the start of the call to its end, including all retries and waits
+ * @param failure why the call failed; empty if it succeeded. If the caller has cancelled the call
+ *     or stopped waiting for it, this is an {@link EtcdException} with {@link Code#CANCELLED}. The
+ *     exception's message may contain a key, so prefer {@link #code} for metric tags and spans
  */
 public record CallEnd(Duration duration, Optional<Throwable> failure) {
   /**
-   * Returns the code of the failure; empty after a success, and for another exception than an
-   * {@link EtcdException}, such as one that the code of {@code transact} has thrown.
+   * Returns the error code of the failure. Returns empty if the call succeeded, or if the failure
+   * is not an {@link EtcdException}, for example because the application's code in {@code transact}
+   * has thrown it.
    */
   public Optional<Code> code() {
     return etcdFailure().map(EtcdException::code);
   }
 
-  /** Returns whether the call has failed, but may have been applied. */
+  /**
+   * Returns whether the call has failed, but etcd may have applied its write or may still do so.
+   */
   public boolean isOutcomeUnknown() {
     return etcdFailure().filter(known -> known.outcome() == WriteOutcome.UNKNOWN).isPresent();
   }
@@ -33,7 +36,10 @@ public record CallEnd(Duration duration, Optional<Throwable> failure) {
     return failure.filter(EtcdException.class::isInstance).map(EtcdException.class::cast);
   }
 
-  /** Describes the end without the message of its failure. */
+  /**
+   * Returns the outcome and the duration. The failure's message is left out, because it may contain
+   * a key.
+   */
   @Override
   public String toString() {
     String outcome =

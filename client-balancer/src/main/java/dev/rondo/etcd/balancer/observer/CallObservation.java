@@ -1,35 +1,45 @@
 package dev.rondo.etcd.balancer.observer;
 
 /**
- * Follows one call for a {@link CallObserver}. {@link #onAttempt} and {@link #onEnd} are called one
- * at a time, on any thread. No method may block.
+ * Receives the attempts and the end of one call. A {@link CallObserver} returns an observation for
+ * each call that starts.
+ *
+ * <p>{@link #onAttempt} and {@link #onEnd} may be called on any thread, but never concurrently for
+ * the same call. No method of this interface may block.
  */
 @FunctionalInterface
 public interface CallObservation {
-  /** Ignores the call. */
+  /** An observation that does nothing. Return it for calls that you do not want to observe. */
   CallObservation NONE = end -> {};
 
   /**
-   * Is called when an attempt has ended. Calls that share a batch are all notified of its attempts.
-   * An attempt that is still in flight at the end of the call is not reported.
+   * Called when an attempt has finished. If several calls are combined into one batch, each of
+   * those calls is notified of the batch's attempts. An attempt that is still in flight when the
+   * call ends is not reported.
    */
   default void onAttempt(AttemptEnd attempt) {}
 
-  /** Is called once, when the call has its result or the caller has given up. */
+  /**
+   * Called once, when the call has succeeded or failed, or the caller has cancelled it or stopped
+   * waiting.
+   */
   void onEnd(CallEnd end);
 
   /**
-   * Returns a task that runs {@code task} in the context of the caller, on the same thread. These
-   * tasks are wrapped:
+   * Wraps a task that belongs to this call, so that you can propagate the caller's context, such as
+   * the current span. The returned task must run {@code task} directly, without handing it to
+   * another thread. The default implementation returns {@code task} unchanged. The client wraps
+   * these tasks:
    *
    * <ul>
-   *   <li>the completion of the call's future, which runs its callbacks;
-   *   <li>the code of an asynchronous {@code transact};
-   *   <li>the start of an attempt, which runs gRPC's interceptors, unless calls share it.
+   *   <li>the completion of the call's future, which runs the future's callbacks;
+   *   <li>the application's code in an asynchronous {@code transact};
+   *   <li>the start of an attempt, which runs the gRPC interceptors, unless several calls share
+   *       that attempt.
    * </ul>
    *
    * <p>The listeners of watches, caches and leases outlive the call, and are not wrapped. This
-   * method may be called by several threads at once, and after {@link #onEnd}.
+   * method may be called by several threads at the same time, and also after {@link #onEnd}.
    */
   default Runnable wrap(Runnable task) {
     return task;

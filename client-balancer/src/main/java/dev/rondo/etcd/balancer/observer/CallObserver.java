@@ -1,8 +1,9 @@
 package dev.rondo.etcd.balancer.observer;
 
 /**
- * Is notified of each call over a connection. A call is what the application asked for, such as a
- * put or a lock, however many requests and retries it takes.
+ * A hook for metrics and tracing that is notified of each call. A call is one operation that the
+ * application starts, such as a put or the acquisition of a lock, however many requests and retries
+ * it takes.
  *
  * <pre>{@code
  * CallObserver printer =
@@ -10,19 +11,22 @@ package dev.rondo.etcd.balancer.observer;
  * Connection connection = Connection.builder().endpoints(endpoints).observer(printer).build();
  * }</pre>
  *
- * <p>An observer and its observations also run on threads that do I/O, so they <b>must not
- * block</b>. What they throw is logged, and does not affect the call.
+ * <p>An observer must be thread-safe. The observer and its observations may run on I/O threads, so
+ * they <b>must not block</b>. If they throw an exception, the client logs it, and the call is not
+ * affected.
  *
- * <p>Probes of members are no calls, and neither are the messages of streams: the events of
- * watches, and the renewals of kept leases.
+ * <p>Observers are not notified of the probes with which the client checks the members' health, or
+ * of the messages on streams: watch events and the automatic renewals of leases.
  */
 @FunctionalInterface
 public interface CallObserver {
   /**
-   * Is called before anything is sent, on the thread that makes the call. So it can read that
-   * thread's context, such as the current span. Many threads call it at the same time.
+   * Called when a call starts, before anything is sent. This method runs on the thread that makes
+   * the call, so it can read that thread's context, such as the current span. Many threads may call
+   * it at the same time.
    *
-   * @return what is notified of the rest of this call; {@link CallObservation#NONE} to ignore it
+   * @return the observation that receives this call's attempts and its end, or {@link
+   *     CallObservation#NONE} to ignore the call
    */
   CallObservation onStart(CallStart call);
 }

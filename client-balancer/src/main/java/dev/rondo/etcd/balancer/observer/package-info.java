@@ -1,5 +1,6 @@
 /**
- * The hook for metrics and traces. Start at {@link dev.rondo.etcd.balancer.observer.CallObserver}.
+ * The hook for metrics and tracing. Start with {@link
+ * dev.rondo.etcd.balancer.observer.CallObserver}, which is notified of each call.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.observer;

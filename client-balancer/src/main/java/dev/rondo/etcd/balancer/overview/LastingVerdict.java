@@ -5,23 +5,27 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the samples of one member into a verdict that ignores elections and brief stalls. It counts
- * samples and not time, so a pause of this process proves nothing.
+ * Debounces one member's verdict for logs and metrics, so that elections and brief stalls are not
+ * reported. The debounced verdict is called the <em>lasting</em> verdict.
+ *
+ * <p>This class counts samples instead of elapsed time, so that no member is blamed when the
+ * client's own process has been paused.
  */
 final class LastingVerdict {
   /** The time between two samples. */
   static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** A verdict counts after so many samples. */
+  /** The number of consecutive samples after which a verdict becomes the lasting verdict. */
   static final int SAMPLES = 6;
 
   /**
-   * So many sound samples make up for an unsound one. A member that keeps stalling is at fault too.
+   * The number of healthy samples that cancel out one unhealthy sample. The weighting makes a
+   * member that stalls repeatedly count as faulty, even if each stall is short.
    */
   private static final int UNSOUND_WEIGHT = 3;
 
   private MemberSample latest;
-  private @Nullable MemberSample lasting; // null while the first verdict is unsound and young
+  private @Nullable MemberSample lasting; // null until a verdict is healthy or has lasted
   private int sameInARow;
   private int soundInARow;
   private int doubt;
@@ -30,7 +34,10 @@ final class LastingVerdict {
     this.latest = first;
   }
 
-  /** Takes the present verdict, which may end before it is counted. */
+  /**
+   * Records the current verdict without counting it. The verdict may change again before the next
+   * call of {@link #count}.
+   */
   void update(MemberSample now) {
     sameInARow = now.hasCauseOf(latest) ? sameInARow : 0;
     latest = now;
@@ -39,7 +46,7 @@ final class LastingVerdict {
     }
   }
 
-  /** Counts the present verdict as a sample. */
+  /** Counts the current verdict as one sample. */
   void count() {
     sameInARow++;
     soundInARow = latest.isSound() ? soundInARow + 1 : 0;
@@ -59,19 +66,19 @@ final class LastingVerdict {
     return lasting == null ? latest : latest.withCauseOf(lasting);
   }
 
-  /** Returns whether an unsound verdict has lasted. */
+  /** Returns whether the lasting verdict is unhealthy. */
   boolean isFaulty() {
     return lasting != null && !lasting.isSound();
   }
 
-  /** Returns whether the present verdict was that of so many samples in a row. */
+  /** Returns whether the current verdict has been the same for at least {@code samples} samples. */
   boolean hasLasted(int samples) {
     return sameInARow >= samples;
   }
 
   /**
-   * Returns whether no further samples are needed. Any call may end {@code NO_QUORUM} without
-   * notice.
+   * Returns whether sampling can stop until the next change. {@code NO_QUORUM} is never settled,
+   * because any call may end that verdict without the overview being notified.
    */
   boolean isSettled() {
     return lasting != null

@@ -10,27 +10,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logs when one member becomes unsound, and when it is back. If that keeps happening, the lines
- * become rare, and count the faults between them. A verdict that stays is always logged.
+ * Logs when one member becomes unhealthy, and when it recovers. If the member keeps failing and
+ * recovering, the lines are rate-limited, and each line reports the number of faults since the
+ * previous one. A verdict that persists for 30 s is logged regardless of the rate limit.
  */
 final class MemberLog {
   private static final Logger log = ConnectionLog.get();
 
-  /** Five lines may follow each other, and then one in five minutes. */
+  /** Limits the lines about faults and recoveries: a burst of five, then one every five minutes. */
   private static final Budget.Terms LINES = new Budget.Terms(5, Duration.ofMinutes(5).toNanos());
 
-  /** A slow member is no emergency, and may only be far away. */
+  /**
+   * Limits the lines about slowness. The limit is stricter, because a slow member is not an
+   * emergency and may just be far away.
+   */
   private static final Budget.Terms SLOW_LINES =
       new Budget.Terms(2, Duration.ofMinutes(30).toNanos());
 
-  /** The samples of 30 s. The verdicts that a member has while it restarts are shorter. */
+  /**
+   * The number of samples (30 s) after which a verdict counts as persistent. The verdicts that a
+   * member goes through during a restart are shorter.
+   */
   private static final int STAYS = 10 * LastingVerdict.SAMPLES;
 
-  /** What the other members can do. */
+  /** The state of the other members. */
   enum Others {
     SOME_SOUND,
     NONE_SOUND,
-    /** No endpoint is connected, or none was a moment ago. That has lines of its own. */
+    /**
+     * No endpoint is connected, or none was connected a moment ago. An outage is logged separately.
+     */
     OUTAGE
   }
 
@@ -38,7 +47,7 @@ final class MemberLog {
   private final Scheduler scheduler;
   private final Budget lines;
   private final Budget slowLines;
-  private @Nullable MemberSample loggedFault; // null unless the latest line was about a fault
+  private @Nullable MemberSample loggedFault; // null unless the last line reported a fault
   private long loggedAt;
   private boolean isSlowLogged;
   private boolean isFaultCounted;
@@ -51,7 +60,10 @@ final class MemberLog {
     this.slowLines = new Budget(SLOW_LINES, scheduler::nanoTime);
   }
 
-  /** Logs the line that is due after a sample. Returns whether one may become due by waiting. */
+  /**
+   * Logs a line if one is due after the latest sample. Returns whether sampling must continue,
+   * because a line may become due without any further change.
+   */
   boolean update(Others others) {
     MemberSample now = verdict.lasting();
     isFaultCounted &= verdict.isFaulty();
@@ -115,7 +127,9 @@ final class MemberLog {
     return loggedFault != null;
   }
 
-  /** Handles a member that has left the overview. */
+  /**
+   * Called when the member is no longer tracked. Logs that fact if the last line reported a fault.
+   */
   void removed() {
     if (loggedFault != null) {
       log.info(

@@ -20,8 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the lasting verdict about each member that the client uses or misses, and has its changes
- * logged. It takes samples only while something is unsettled. Runs in gRPC's synchronization
+ * Tracks the debounced verdict of each member that the client is connected to or is trying to
+ * reach. It logs changes, and publishes the list that {@code Connection.members()} returns.
+ *
+ * <p>It takes samples only while a verdict or a log line is pending. Runs in gRPC's synchronization
  * context.
  */
 public final class MemberOverview {
@@ -31,15 +33,16 @@ public final class MemberOverview {
   private final MemberSearch search;
   private final Runnable recheck;
   private final Consumer<List<KnownMember>> onUpdate;
-  private Map<String, TrackedMember> members = Map.of(); // by the keys of their samples
-  private int outageSamples; // how many more count as part of an outage
+  private Map<String, TrackedMember> members = Map.of(); // by MemberSample.key()
+  private int outageSamples; // remaining samples that still count as part of an outage
   private @Nullable Timer timer;
   private boolean isStopped;
 
   /**
    * Creates an empty overview.
    *
-   * @param recheck has the members judged again
+   * @param recheck makes the health monitor judge the members again
+   * @param onUpdate receives the members with their debounced verdicts
    */
   public MemberOverview(
       ContextTimers timers,
@@ -54,7 +57,7 @@ public final class MemberOverview {
     this.onUpdate = onUpdate;
   }
 
-  /** Handles a change of the connections, of a verdict or of the member list. */
+  /** Updates the overview after the connections, a verdict or the member list have changed. */
   public void update() {
     if (!isStopped) {
       refresh();
@@ -90,7 +93,7 @@ public final class MemberOverview {
         sampleLater();
       }
       if (verdict.latest().verdict() == MemberVerdict.BEHIND && !verdict.isFaulty()) {
-        recheck.run(); // without calls, this verdict would outlast a brief stall
+        recheck.run(); // an idle client would otherwise keep this verdict after a brief stall
       }
     }
     publish();

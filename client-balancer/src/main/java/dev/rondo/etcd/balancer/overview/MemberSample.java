@@ -7,23 +7,29 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 
 /**
- * The verdict about a member at one moment.
+ * A member's verdict at one moment.
  *
- * @param endpoint where the client reaches the member, or looks for it
- * @param failsHandshake whether a certificate keeps the client from connecting
+ * @param endpoint the endpoint at which the client reaches the member, or tries to reach it
+ * @param failsHandshake whether a certificate problem prevents the client from connecting
  */
 record MemberSample(KnownMember member, Endpoint endpoint, boolean failsHandshake) {
-  /** Returns 0 if the ID is not known. */
+  /** Returns the member ID, or 0 if it is not known. */
   long id() {
     return member.id().map(MemberId::value).orElse(0L);
   }
 
-  /** Returns what all samples of this member have in common. */
+  /**
+   * Returns the key that identifies the member across samples: its ID, or its endpoint if the ID is
+   * not known.
+   */
   String key() {
     return member.id().map(MemberId::toString).orElseGet(endpoint::toString);
   }
 
-  /** Returns whether one of the two is an endpoint that has stood for the other. */
+  /**
+   * Returns whether both samples may describe the same member, because they have the same endpoint
+   * and at least one of them has no member ID.
+   */
   boolean mayContinue(MemberSample earlier) {
     return endpoint.equals(earlier.endpoint) && (id() == 0 || earlier.id() == 0);
   }
@@ -36,12 +42,16 @@ record MemberSample(KnownMember member, Endpoint endpoint, boolean failsHandshak
     return RoutingRules.isSound(verdict());
   }
 
-  /** Reasons are not compared, because they may alternate between attempts to connect. */
+  /**
+   * Returns whether both samples have the same verdict, and agree on whether there is a certificate
+   * problem. The reason texts are not compared, because they may alternate between connection
+   * attempts.
+   */
   boolean hasCauseOf(MemberSample other) {
     return verdict() == other.verdict() && failsHandshake == other.failsHandshake;
   }
 
-  /** Returns this member with the verdict of an earlier sample. */
+  /** Returns a copy of this sample with the verdict and the reason of an earlier sample. */
   MemberSample withCauseOf(MemberSample earlier) {
     var judged =
         new KnownMember(

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the members that the client uses or misses at one moment, and their verdicts. */
+/** Takes one sample of each member that the client is connected to or is trying to reach. */
 final class MemberSampler {
   private static final int MAX_NAME = 63;
   private static final int MAX_URL = 200;
@@ -39,9 +39,9 @@ final class MemberSampler {
   }
 
   /**
-   * Returns a sample of each member, by its key.
+   * Returns a sample of each member, by {@link MemberSample#key}.
    *
-   * @param known the members of the last call, in its order
+   * @param known the members from the previous call, in the order in which that call returned them
    */
   static Map<String, MemberSample> sample(
       Collection<EndpointConnector> connectors, MemberSearch search, List<TrackedMember> known) {
@@ -68,7 +68,10 @@ final class MemberSampler {
     }
   }
 
-  /** The members that were last known at an endpoint share its failure. */
+  /**
+   * Adds the members that were last seen at an unreachable endpoint, with the endpoint's failure as
+   * their reason. If no member is known there, adds the endpoint as a member without an ID.
+   */
   private void addUnreachable(EndpointConnector connector) {
     ConnectorStatus status = connector.connectorStatus();
     String reason = status.description().map(EndpointFailure::reason).orElse("still connecting");
@@ -79,9 +82,10 @@ final class MemberSampler {
   }
 
   /**
-   * Behind a shared address, it is luck which members are found. So a member counts as missing only
-   * if it was lost while others stayed, if it was at fault before, or if bad luck no longer
-   * explains its absence.
+   * Adds the members that are missing behind a load balancer or another shared address. Which
+   * members the client reaches there is a matter of chance. A member therefore counts as missing
+   * only if its connection was lost while others stayed open, if it has already been logged as
+   * faulty, or if chance no longer explains its absence.
    */
   private void addMissing(EndpointPool pool) {
     Optional<ConnectFailure> failure = pool.searchFailure();
@@ -139,7 +143,8 @@ final class MemberSampler {
   }
 
   /**
-   * etcd accepts any name. Logs and the formats of meters each have their own special characters.
+   * Truncates the text, and replaces special characters with underscores. etcd accepts any member
+   * name, whereas logs and metrics formats each have their own special characters.
    */
   private static String plainText(String text, int maxLength) {
     return NO_PLAIN_TEXT

@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.overview;
 
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 
-/** What the overview remembers of one member. */
+/** The state that the {@link MemberOverview} keeps for one member. */
 record TrackedMember(LastingVerdict verdict, MemberLog log) {
   static TrackedMember of(MemberSample first, Scheduler scheduler) {
     var verdict = new LastingVerdict(first);

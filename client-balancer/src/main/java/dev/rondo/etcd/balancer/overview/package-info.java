@@ -1,9 +1,11 @@
 /**
- * Tells operators which member is at fault. Routing does not depend on it. Not for users.
+ * Reports persistent member faults to operators, in the log and in metrics. Routing does not depend
+ * on this package. Internal; not for use by applications.
  *
- * <p>{@link dev.rondo.etcd.balancer.overview.MemberOverview} takes the samples of a {@code
- * MemberSampler} twice a second. Each member has a {@code LastingVerdict}, which meters show, and a
- * {@code MemberLog}. See {@code docs/decisions/observers.md}.
+ * <p>Start with {@link dev.rondo.etcd.balancer.overview.MemberOverview}, which gets samples from a
+ * {@code MemberSampler} twice a second. For each member, a {@code LastingVerdict} holds the verdict
+ * that metrics show, and a {@code MemberLog} writes the log lines. For the reasons, see {@code
+ * docs/decisions/observers.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.overview;

@@ -16,36 +16,43 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the member of one connection what it can answer alone: who it is, who leads, and whether it
- * runs. At most one request for its status is in flight, so callers may ask as often as they like.
- * Runs in gRPC's synchronization context.
+ * Sends the probes that a member can answer without contacting its peers. They reveal the member's
+ * identity, the leader that it knows, the member list, and whether its process is running. Each
+ * connection has one prober.
+ *
+ * <p>At most one status probe is in flight, so callers may request one as often as they like. Runs
+ * in gRPC's synchronization context.
  */
 public final class MemberProber {
-  /** Is notified of the responses to requests for the status. */
+  /** Receives the results of status probes. */
   public interface StatusListener {
-    /** Called with each status, or with as much of it as the member reveals. */
+    /** Called with each status. The report is partial if the member reveals only its identity. */
     default void onReport(MemberReport report) {}
 
-    /** Called when etcd does not let the user read the status. A partial report follows. */
+    /** Called when etcd denies the user permission to read the status. A partial report follows. */
     default void onStatusDenied() {}
 
-    /** Called when a proxy has answered for the member, to a request that began at this time. */
+    /**
+     * Called when a proxy has answered a status probe with an error, in place of the member.
+     *
+     * @param startNanos when the probe started
+     */
     default void onProxyError(Status status, long startNanos) {}
   }
 
-  private static final int SERVING = 1; // in the reply to a health check
+  private static final int SERVING = 1; // the status SERVING in a gRPC health check response
 
   private final ProbeSender sender;
   private final EndpointConnection connection;
   private final MemberHealth health;
 
   private StatusListener listener = new StatusListener() {};
-  private @Nullable MemberReport identity; // the latest report that needed a token to be whole
+  private @Nullable MemberReport identity; // the latest partial report, which needed a token
   private boolean isStatusInFlight;
   private boolean isStatusWithTokenInFlight;
   private boolean rosterNeedsToken;
   private boolean statusNeedsToken;
-  private @Nullable Token lastStatusToken; // null unless that has succeeded
+  private @Nullable Token lastStatusToken; // from the last status probe; null if that failed
 
   /** Creates a prober without a listener. */
   public MemberProber(ProbeSender sender) {
@@ -59,10 +66,11 @@ public final class MemberProber {
   }
 
   /**
-   * Asks the member who it is. With authentication enabled, newer versions reveal only their
-   * identity without a token.
+   * Asks the member for its identity, and if possible for its full status. If authentication is
+   * enabled, newer etcd versions reject a status request that has no token. The prober then sends
+   * an empty transaction, whose response header reveals only the cluster ID and the member ID.
    *
-   * @param then receives the report, or null, and the status of the call
+   * @param then receives the report, or null if the probe has failed, and the probe's gRPC status
    */
   public void identify(long timeout, BiConsumer<@Nullable MemberReport, Status> then) {
     Token known = sender.token() == lastStatusToken ? lastStatusToken : null;
@@ -82,20 +90,23 @@ public final class MemberProber {
             statusNeedsToken = true;
             withoutStatus.run();
           } else if (response.isTooLarge()) {
-            withoutStatus.run(); // or the member would be used without a check of its cluster ID
+            withoutStatus.run(); // otherwise the member would be used with its cluster ID unchecked
           } else {
             report.accept(response);
           }
         });
   }
 
-  /** Returns whether a status request without the user's token would be in vain. */
+  /** Returns whether a status request should only be sent with the user's token. */
   private boolean needsTokenForStatus() {
     return sender.credentials.mayNameUnknownUser()
         || (statusNeedsToken && sender.credentials.hasUser());
   }
 
-  /** Requests the status of the member. Any response of etcd shows that it is alive. */
+  /**
+   * Sends a status probe, unless one is in flight. Any response from etcd shows that the member is
+   * alive.
+   */
   public void status() {
     if (isStatusInFlight || !connection.isOpen()) {
       return;
@@ -115,8 +126,9 @@ public final class MemberProber {
   }
 
   /**
-   * Asks the member for its leader. Where that needs a token, no other request is sent first,
-   * unless the member was a learner and may have been promoted.
+   * Asks the member who the leader is. If the status is known to need a token, the prober skips the
+   * request for the member's identity. The exception is a learner, which is identified again
+   * because it may have been promoted.
    */
   public void leader() {
     if (identity != null && !identity.isLearner() && needsTokenForStatus()) {
@@ -126,7 +138,10 @@ public final class MemberProber {
     }
   }
 
-  /** As {@link #leader}, and also logs in if the status needs a token and there is none. */
+  /**
+   * Like {@link #leader}, but also starts a login if the status needs a token and the client has
+   * none.
+   */
   public void statusWithLogin() {
     if (needsTokenForStatus()) {
       sender.timers.scheduler().execute(sender.credentials::logInUnlessLoggedIn);
@@ -135,9 +150,11 @@ public final class MemberProber {
   }
 
   /**
-   * Reports the whole status if the user's token gets it, and otherwise only {@code report}. A
-   * member that lags behind responds only once it has received the token, so a timeout proves
-   * nothing.
+   * Passes a report to the listener. If the report is partial, first requests the full status with
+   * the user's token, and falls back to the partial report if that request fails.
+   *
+   * <p>A timeout of that request proves nothing about the member, because a lagging member responds
+   * only after it has applied the login that created the token.
    */
   public void complete(MemberReport report) {
     if (report.hasLeaderInfo()) {
@@ -153,7 +170,10 @@ public final class MemberProber {
     }
   }
 
-  /** Lets a probe with the new token start, although one with the old token is in flight. */
+  /**
+   * Allows a status probe with the new token, even if a probe with the old token is still in
+   * flight.
+   */
   public void tokenChanged() {
     isStatusWithTokenInFlight = false;
   }
@@ -189,7 +209,9 @@ public final class MemberProber {
   /**
    * Requests the member list.
    *
-   * @param then is not called if the list may come later: after a login, or from another request
+   * @param then receives the list, or {@link MemberRoster#UNKNOWN} if the member will not provide
+   *     it. Not called after a temporary failure, when a login or a later request may still get the
+   *     list
    */
   public void roster(Consumer<MemberRoster> then) {
     boolean needsToken = rosterNeedsToken || sender.credentials.mayNameUnknownUser();
@@ -220,7 +242,10 @@ public final class MemberProber {
     }
   }
 
-  /** Checks whether the process of the member responds, although its status is late. */
+  /**
+   * Sends a gRPC health check, to find out whether the member's process still responds while a
+   * status probe is overdue.
+   */
   public void healthCheck() {
     health.signs().healthCheckStarted();
     sender.send(
@@ -234,7 +259,10 @@ public final class MemberProber {
         });
   }
 
-  /** Measures the round trip with a request that the member answers, or refuses, by itself. */
+  /**
+   * Measures the round-trip time with a request that the member answers or rejects without
+   * contacting its peers.
+   */
   public void roundTrip() {
     ProbeRequest<?, ?> request =
         needsTokenForStatus() ? ProbeRequest.EMPTY_TXN_WITH_LEADER : ProbeRequest.STATUS;

@@ -9,15 +9,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has reported about itself and its cluster.
+ * What a member has reported about itself and its cluster. A partial report contains only the
+ * member's identity, because the client could not read the member's status.
  *
- * @param clusterId the ID of its cluster; 0 if not reported
- * @param memberId its own ID; 0 if not reported
- * @param term its Raft term; 0 if it reported neither the term nor the leader
- * @param leaderId the ID of the leader in this term; 0 if the member sees none
- * @param isLearner whether it is a learner, which has no vote
- * @param version its version of etcd; empty if not reported
- * @param alarms the alarms of the whole cluster; reported together with the term
+ * @param clusterId the cluster ID; 0 if not reported
+ * @param memberId the member's own ID; 0 if not reported
+ * @param term the member's Raft term; 0 in a partial report, which has no leader either
+ * @param leaderId the ID of the leader in this term; 0 if the member has no leader
+ * @param isLearner whether the member is a learner, which does not vote
+ * @param version the member's etcd version; empty if not reported
+ * @param alarms the alarms of the whole cluster; empty in a partial report
  */
 public record MemberReport(
     long clusterId,
@@ -30,7 +31,10 @@ public record MemberReport(
   private static final Pattern RENEWS_WHEN_DEPOSED =
       Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))(\\D.*)?");
 
-  /** Returns what a response reveals: a status, or only who has sent it; null for nothing. */
+  /**
+   * Returns a full report for a status response, a partial report for a response that only
+   * identifies the member, and null for a response that reveals nothing.
+   */
   static @Nullable MemberReport of(ProbeResponse<?> response) {
     long clusterId = response.header().getClusterId();
     long memberId = response.header().getMemberId();
@@ -50,21 +54,25 @@ public record MemberReport(
         : null;
   }
 
-  /** Returns the part of this report that holds for whichever member gets the next request. */
+  /**
+   * Returns this report without the member ID and the learner flag. The rest also holds behind an
+   * L7 load balancer, where the next request may reach any member.
+   */
   public MemberReport ofAnyMember() {
     return new MemberReport(clusterId, 0, term, leaderId, false, version, alarms);
   }
 
   /**
-   * Returns whether the member may go on confirming renewals of leases after it was deposed, as
-   * etcd does before 3.4.31 and 3.5.13.
+   * Returns whether the member may continue to confirm lease renewals after it has lost the
+   * leadership. etcd versions before 3.4.31 and 3.5.13 have this bug.
    */
   public boolean mayRenewWhenDeposed() {
     return RENEWS_WHEN_DEPOSED.matcher(version).matches();
   }
 
   /**
-   * Returns whether the same member has reported a higher term before, as only a restore allows.
+   * Returns whether {@code earlier} is from the same member and has a higher Raft term. A member's
+   * term only goes back when etcd is restored from a backup.
    */
   public boolean hasGoneBackFrom(@Nullable MemberReport earlier) {
     return earlier != null
@@ -74,7 +82,7 @@ public record MemberReport(
         && term < earlier.term;
   }
 
-  /** Returns whether the member has reported its leader, or that it sees none. */
+  /** Returns whether this is a full report, which says who the leader is or that there is none. */
   public boolean hasLeaderInfo() {
     return term != 0;
   }

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a member has said about the members of its cluster. */
+/** The cluster's member list, as one member has reported it. Immutable. */
 public final class MemberRoster {
-  /** Stands for a list that was refused. */
+  /** The placeholder for a member list that the client could not get. */
   public static final MemberRoster UNKNOWN = new MemberRoster(List.of());
 
   private final List<Member> members;
@@ -26,12 +26,15 @@ public final class MemberRoster {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns whether the list is that of etcd's gRPC proxy, which names itself, without an ID. */
+  /**
+   * Returns whether the list comes from {@code etcd grpc-proxy}, which lists itself as a member
+   * without an ID.
+   */
   public boolean isOfProxy() {
     return voters.contains(0L);
   }
 
-  /** Returns whether the list shows that the member with this ID has left the cluster. */
+  /** Returns whether the list proves that the member with this ID has left the cluster. */
   public boolean lacks(long id) {
     return id != 0
         && !voters.isEmpty()
@@ -39,22 +42,29 @@ public final class MemberRoster {
         && members.stream().noneMatch(member -> member.getID() == id);
   }
 
-  /** Returns how many voters there are to reach. */
+  /**
+   * Returns the number of voters that the client should connect to. This is 0 behind {@code etcd
+   * grpc-proxy}, and the usual cluster size if the list is unknown.
+   */
   public int voters() {
     return isOfProxy() ? 0 : voters.isEmpty() ? SearchLimits.USUAL_VOTERS : voters.size();
   }
 
-  /** Returns how many of these members are voters. */
+  /**
+   * Returns how many of the given members are voters. If the list is unknown, all of them count.
+   */
   public int votersAmong(Set<Long> ids) {
     return voters.isEmpty() ? ids.size() : (int) ids.stream().filter(voters::contains).count();
   }
 
-  /** Returns whether this list has a voter that an earlier one lacks. */
+  /** Returns whether this list contains a voter that {@code earlier} does not. */
   public boolean hasMoreThan(MemberRoster earlier) {
     return !earlier.voters.containsAll(voters);
   }
 
-  /** Returns whether this member advertises the endpoint, and no other member does. */
+  /**
+   * Returns whether the given member is the only one that advertises the endpoint as a client URL.
+   */
   public boolean isOwnAddress(long memberId, Endpoint endpoint) {
     List<Long> advertising =
         members.stream()
@@ -69,17 +79,20 @@ public final class MemberRoster {
     return members.stream().map(Member::getID).filter(voters::contains).toList();
   }
 
-  /** Returns whether the cluster may have this voter besides those members. */
+  /**
+   * Returns whether {@code id} may be a voter, and the cluster has more voters than those in {@code
+   * others}.
+   */
   public boolean mayBeFurtherVoter(long id, Set<Long> others) {
     return votersAmong(Set.of(id)) > 0 && votersAmong(others) < voters();
   }
 
-  /** Returns the name of a member, which may be any text. */
+  /** Returns the member's name, which may contain any characters. */
   public Optional<String> nameOf(long id) {
     return withId(id).map(Member::getName).filter(name -> !name.isEmpty()).findFirst();
   }
 
-  /** Returns the first URL that a member advertises to clients, unless that has user info. */
+  /** Returns the first of the member's advertised client URLs that contains no user info. */
   public Optional<String> urlOf(long id) {
     return withId(id)
         .flatMap(member -> member.getClientURLsList().stream())

@@ -14,9 +14,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends the token of the connection's user to probes. They cause no login unless a heartbeat needs
- * one or a member has restarted, and do not repeat a token to a member that has refused it, because
- * etcd logs each refusal. Thread-safe.
+ * Provides the user's authentication token for probes.
+ *
+ * <p>Probes cause a login only in special cases, such as when a watch heartbeat needs a token or a
+ * restarted member has forgotten the token. Ordinary probes do not send a token again to a member
+ * that has rejected it, because etcd logs each rejection. Thread-safe.
  */
 public final class ProbeCredentials {
   private final Supplier<@Nullable TokenSource> tokens;
@@ -27,7 +29,9 @@ public final class ProbeCredentials {
   /**
    * Creates the credentials.
    *
-   * @param tokens returns null if the connection has neither a password nor a token
+   * @param tokens returns the source of tokens, or null if the client has neither a password nor a
+   *     token
+   * @param mayShowCertificate returns whether the client may present a TLS client certificate
    */
   public ProbeCredentials(
       Supplier<@Nullable TokenSource> tokens, BooleanSupplier mayShowCertificate) {
@@ -36,19 +40,23 @@ public final class ProbeCredentials {
   }
 
   /**
-   * Returns whether etcd may take a request without a token for that of a user who does not exist,
-   * by the name in the client certificate. It logs that as an error.
+   * Returns whether the client has both a password or token and a client certificate. For a request
+   * without a token, etcd may then use the certificate's common name as the user name, and log an
+   * error because that user does not exist.
    */
   boolean mayNameUnknownUser() {
     return tokens.get() != null && mayShowCertificate.getAsBoolean();
   }
 
-  /** Returns whether the connection has a password or a token. */
+  /** Returns whether the client has a password or a token. */
   boolean hasUser() {
     return tokens.get() != null;
   }
 
-  /** Returns the token for a probe of this member; null if there is none. */
+  /**
+   * Returns the token to send to this member, or null if there is none or the member has rejected
+   * it.
+   */
   @Nullable Token tokenFor(MemberKey member) {
     TokenSource source = tokens.get();
     Token token = source == null ? null : source.current();
@@ -56,7 +64,8 @@ public final class ProbeCredentials {
   }
 
   /**
-   * As {@link #tokenFor}, but a member that has refused the token gets it again from time to time.
+   * Like {@link #tokenFor}, but tries the token again from time to time at a member that has
+   * rejected it. Returns null while the member may not have applied the login yet.
    */
   @Nullable Token tokenKnownAt(MemberKey member) {
     TokenSource source = tokens.get();
@@ -64,7 +73,10 @@ public final class ProbeCredentials {
     return token != null && token.isKnownAt(member) ? token : null;
   }
 
-  /** Starts a login if there is no token. Runs the application's interceptors. */
+  /**
+   * Starts a login if there is no token and this class has not started one yet. Runs the
+   * application's gRPC interceptors.
+   */
   void logInUnlessLoggedIn() {
     TokenSource source = tokens.get();
     if (source != null && source.current() == null && isLoggingIn.compareAndSet(false, true)) {
@@ -72,7 +84,10 @@ public final class ProbeCredentials {
     }
   }
 
-  /** No caller sees this failure, so a refusal is logged, once until a login succeeds. */
+  /**
+   * Logs a warning if etcd has rejected the credentials, because no caller sees this failure. The
+   * warning is not repeated until a login has succeeded.
+   */
   private void loginEnded(@Nullable Throwable failure) {
     EtcdException refusal =
         failure == null
@@ -89,10 +104,15 @@ public final class ProbeCredentials {
     isLoggingIn.set(false);
   }
 
-  /** Handles a refusal. If the token has ended, the next call logs in without trying it. */
+  /**
+   * Handles a member's rejection of the token. If the token turns out to be invalid at all members,
+   * the next call authenticates again without trying the token first.
+   */
   void refused(Token token, MemberKey member, boolean isBalancer) {
     TokenSource source = Objects.requireNonNull(tokens.get());
-    boolean mayBeValidElsewhere = token.refusedBy(member) && !isBalancer; // which stands for all
+    // A connection to an L7 load balancer represents all members, so no other member is left to
+    // try.
+    boolean mayBeValidElsewhere = token.refusedBy(member) && !isBalancer;
 
     if (token.isYoung()) {
       return;
@@ -104,7 +124,7 @@ public final class ProbeCredentials {
     }
   }
 
-  /** Discards a token that etcd neither accepts nor refuses. */
+  /** Discards a token that makes requests hang, because etcd neither accepts nor rejects it. */
   void discard(Token token) {
     TokenSource source = tokens.get();
     if (source != null && !token.isVoid()) {
@@ -118,7 +138,7 @@ public final class ProbeCredentials {
     }
   }
 
-  /** Returns whether the token was discarded, and another can take its place. */
+  /** Returns whether the token has been discarded, and is no longer the current token. */
   boolean isDiscarded(Token token) {
     TokenSource source = tokens.get();
     return token.isVoid() && source != null && source.current() != token;

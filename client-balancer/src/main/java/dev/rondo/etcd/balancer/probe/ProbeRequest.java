@@ -24,32 +24,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that probes consist of. Those of a failover are constants, so that it does not wait
- * for their classes to load.
+ * A gRPC request that the client sends as a probe. The requests that a failover needs are
+ * constants, so that the failover does not have to wait for their classes to load.
  */
 record ProbeRequest<Q, R>(
     MethodDescriptor<Q, R> method,
     Q message,
     Supplier<Metadata> headers,
     Function<R, ResponseHeader> header) {
-  /** Every etcd responds, with or without a leader or a vote. Newer versions may want a token. */
+  /**
+   * etcd's status request. Every member answers it, including a learner and a member without a
+   * leader. Newer etcd versions may require a token.
+   */
   static final ProbeRequest<?, StatusResponse> STATUS =
       of(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance());
 
-  /** A voter serves this alone and for anybody, because it names no key. */
+  /**
+   * An empty transaction. A voter answers it without contacting its peers, and needs no token,
+   * because the transaction accesses no key.
+   */
   static final ProbeRequest<?, TxnResponse> EMPTY_TXN =
       of(Rpcs.Kv.LOCAL_TXN, TxnRequest.getDefaultInstance());
 
-  /** The same, which a member refuses if it sees no leader. */
+  /** Like {@link #EMPTY_TXN}, but a member rejects this request if it has no leader. */
   static final ProbeRequest<?, TxnResponse> EMPTY_TXN_WITH_LEADER =
       of(Rpcs.Kv.READ_TXN, TxnRequest.getDefaultInstance());
 
-  /** A linearizable read. */
+  /** A linearizable read, which is used as the quorum probe. */
   static final ProbeRequest<?, RangeResponse> READ = of(Rpcs.Kv.GET, Rpcs.Kv.EMPTY_READ);
 
   /**
-   * gRPC's standard health check, which etcd answers from memory and without a login. Two of
-   * protobuf's own types have the same encoding as its messages, which saves {@code grpc-services}.
+   * gRPC's standard health check, which etcd answers from memory and without authentication.
+   * Protobuf's {@code Empty} and {@code Int32Value} have the same encoding as the health check's
+   * messages, and using them avoids a dependency on {@code grpc-services}.
    */
   static final ProbeRequest<?, Int32Value> HEALTH_CHECK =
       new ProbeRequest<>(
@@ -66,12 +73,15 @@ record ProbeRequest<Q, R>(
   private static final Metadata.Key<String> HEARTBEAT =
       Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Every etcd responds, as for {@link #STATUS}. */
+  /** Returns a request for the member list, which a member answers without needing a leader. */
   static ProbeRequest<?, MemberListResponse> memberList() {
     return of(Rpcs.Cluster.LOCAL_LIST, MemberListRequest.getDefaultInstance());
   }
 
-  /** Returns a read that interceptors, proxies and the companion server can tell from others. */
+  /**
+   * Returns a watch heartbeat. This is a linearizable read with the header {@code rondo-heartbeat},
+   * by which interceptors, proxies and the companion server can recognize it.
+   */
   static ProbeRequest<?, RangeResponse> heartbeat(@Nullable ReadableKey readable) {
     RangeRequest read =
         readable == null

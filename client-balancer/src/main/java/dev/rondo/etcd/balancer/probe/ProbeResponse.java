@@ -11,30 +11,35 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a probe has ended.
+ * The outcome of a probe.
  *
- * @param message null if the probe has failed
- * @param header empty if there is none
+ * @param message the response, or null if the probe has failed
+ * @param header the response header, or an empty header if there is none
+ * @param took how long the probe took, in nanoseconds
  */
 record ProbeResponse<R>(@Nullable R message, ResponseHeader header, Status status, long took) {
 
-  /** The codes with which etcd refuses requests without a login. */
+  /** The gRPC codes with which etcd rejects unauthenticated requests. */
   private static final Set<Status.Code> AUTH_REFUSALS =
       Set.of(
           Status.Code.INVALID_ARGUMENT, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
 
-  /** Returns the code of the failure. */
+  /** Returns the error code, or {@code UNKNOWN} if the probe has succeeded. */
   Code code() {
     return status.isOk() ? Code.UNKNOWN : FailureReason.code(status);
   }
 
-  /** etcd checks permissions last, so that refusal has taken all the work of an answer. */
+  /**
+   * Returns whether the member has processed the request. An authentication or permission error
+   * counts too: etcd checks permissions last, after it has done the same work as for a response.
+   */
   boolean isServed() {
     return message != null || isAuthRefusal();
   }
 
   /**
-   * Returns whether the response was larger than a probe accepts. Only a broken server does that.
+   * Returns whether the response exceeded the size limit for probes. Only a broken server sends
+   * such a response.
    */
   boolean isTooLarge() {
     return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
@@ -46,15 +51,17 @@ record ProbeResponse<R>(@Nullable R message, ResponseHeader header, Status statu
   }
 
   /**
-   * Returns what this says about the member. The timer of a server or a proxy may end a probe
-   * before ours does, with a reset of the stream or an error of its own. So a failure after a long
-   * wait is a timeout, unless it has news of the leader.
+   * Classifies the outcome as answered, rejected or timed out.
+   *
+   * <p>A server or a proxy may time out before the client does, and report that by resetting the
+   * stream or with an error of its own. Any failure after a long wait therefore counts as a
+   * timeout, unless the error says that there is no leader or that the leader has changed.
    */
   ProbeResult result() {
     if (message instanceof StatusResponse reply
         && reply.getRaftTerm() != 0
         && reply.getLeader() == 0) {
-      return ProbeResult.REFUSED; // its data gets older and older
+      return ProbeResult.REFUSED; // without a leader, the member's data becomes stale
     }
     if (isServed()) {
       return ProbeResult.ANSWERED;

@@ -22,9 +22,11 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the probes of one connection, and reports what any response shows. Callers get it in gRPC's
- * synchronization context. The request starts outside of that, because it runs the application's
- * interceptors.
+ * Sends the probes of one connection, and records what each response reveals about the member, the
+ * token and the store's revision.
+ *
+ * <p>Callers receive the responses in gRPC's synchronization context. The requests are started
+ * outside that context, because starting a request runs the application's interceptors.
  */
 public final class ProbeSender {
   final EndpointConnection connection;
@@ -43,12 +45,16 @@ public final class ProbeSender {
     this.repeats = new Budget(BalancerLimits.PROBE_REPEATS, scheduler::nanoTime);
   }
 
-  /** Returns the highest revision in any response of the cluster. */
+  /** Returns the highest revision that the client has seen in any response from the cluster. */
   public long latestRevision() {
     return shared.store().latest().revision();
   }
 
-  /** Asks the member for its revision, which needs no token. A failure is not reported. */
+  /**
+   * Asks the member for its revision, with a request that needs no token. Passes that revision or
+   * {@link #latestRevision}, whichever is higher, to {@code then}. If the request fails, {@code
+   * then} is not called.
+   */
   public void readRevision(LongConsumer then) {
     send(
         ProbeRequest.EMPTY_TXN,
@@ -61,15 +67,20 @@ public final class ProbeSender {
         });
   }
 
-  /** Has the member checked for silence unless data arrives, although no call waits there. */
+  /**
+   * Tells the liveness check to expect data from the member, even though no call is waiting there.
+   */
   public void expectResponse() {
     connection.health().signs().expectResponse();
   }
 
   /**
-   * Sends up to two small requests to a balancer, by chance. One that goes round would otherwise
-   * give each retry of its only client to the same member of three, if two probes come in between.
-   * Called on any thread.
+   * Sends a random number of small requests, up to two, to advance the rotation of an L7 load
+   * balancer. Does nothing on other connections.
+   *
+   * <p>Suppose that a round-robin load balancer has three members and only this client, and that
+   * the client sends two probes between retries. Without these requests, every retry would reach
+   * the same member. Called on any thread.
    */
   public void skipTurns() {
     int turns = connection.health().isBalancer() ? scheduler.random().nextInt(3) : 0;
@@ -79,7 +90,7 @@ public final class ProbeSender {
     }
   }
 
-  /** Returns the user's token; null if there is none, or this member has refused it. */
+  /** Returns the user's token, or null if there is none or this member has rejected it. */
   @Nullable Token token() {
     return credentials.tokenFor(connection.member());
   }
@@ -92,7 +103,7 @@ public final class ProbeSender {
     scheduler.execute(() -> start(request, token, timeout, inContext(then)));
   }
 
-  /** As {@link #send}, and records the time for the comparison of the members. */
+  /** Like {@link #send}, but also records the probe's latency for the comparison of the members. */
   <R> void sendTimed(
       ProbeRequest<?, R> request,
       @Nullable Token token,
@@ -165,7 +176,11 @@ public final class ProbeSender {
         });
   }
 
-  /** A health check is quick even where etcd is not, and a read also waits for an election. */
+  /**
+   * Reports a response to the liveness check. A gRPC health check is not reported, because it is
+   * fast even when etcd itself is slow. A linearizable read counts as an ordinary response and not
+   * as a probe's round trip, because its duration may include an election.
+   */
   private void reportLife(ProbeRequest<?, ?> request, ProbeResponse<?> response) {
     connection.respondedBy(response.header());
     if (FailureReason.isProxyError(response.status())) {

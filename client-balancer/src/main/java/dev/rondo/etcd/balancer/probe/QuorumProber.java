@@ -13,17 +13,24 @@ import dev.rondo.etcd.balancer.login.Token;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether the member of one connection has a leader with a quorum, with a linearizable read.
- * etcd refuses a user without permission only after it has contacted the leader, so that refusal
- * confirms the quorum as well. Others do not: a learner, or a member that is starting, sends them
- * by itself.
+ * Sends quorum probes on one connection. A quorum probe is a linearizable read, which checks
+ * whether the member has a leader that has a quorum.
+ *
+ * <p>etcd checks the user's permission only after it has contacted the leader, so a permission
+ * error confirms the quorum too. Other errors do not, because a learner or a member that is
+ * starting returns them without contacting the leader.
  *
  * <p>At most one probe is in flight. Runs in gRPC's synchronization context.
  */
 public final class QuorumProber {
-  /** Is notified of the end of each probe. */
+  /** Receives the result of each quorum probe. */
   public interface QuorumListener {
-    /** Called when a probe that began at this time has confirmed a quorum. The term may be 0. */
+    /**
+     * Called when a probe has confirmed a quorum.
+     *
+     * @param startNanos when the probe started
+     * @param term the Raft term from the response, or 0 if the response had none
+     */
     default void onQuorum(long startNanos, long term) {}
 
     default void onRefusal(Code code) {}
@@ -54,7 +61,9 @@ public final class QuorumProber {
     isLearner = given;
   }
 
-  /** Returns whether the member can be asked. */
+  /**
+   * Returns whether the member can answer a quorum probe: it is connected, and is not a learner.
+   */
   public boolean canConfirm() {
     return sender.connection.isReady() && !isLearner;
   }
@@ -65,7 +74,10 @@ public final class QuorumProber {
     }
   }
 
-  /** As {@link #probe}, for a request at a balancer of requests, which may be late for long. */
+  /**
+   * Like {@link #probe}, but limited by a budget. Used while a request is overdue behind an L7 load
+   * balancer, which can last for a long time.
+   */
   public void lookForFault() {
     if (!isInFlight && faultProbes.trySpend()) {
       probe();
@@ -73,8 +85,9 @@ public final class QuorumProber {
   }
 
   /**
-   * As {@link #probe}, but with the token and a key of the user, if there are any. Heartbeats go on
-   * all day, so they should not show as failed requests in etcd's metrics.
+   * Sends a watch heartbeat. Unlike {@link #probe}, it uses the user's token and a key that the
+   * user may read, if those are available. Heartbeats are sent continuously, so they should not
+   * show up as failed requests in etcd's metrics.
    */
   public void heartbeat() {
     if (!canConfirm() || isInFlight) {
@@ -100,7 +113,10 @@ public final class QuorumProber {
     }
   }
 
-  /** The next probe gets twice the time that this one took, because etcd may only be slow. */
+  /**
+   * Handles the end of a probe. The timeout of the next probe is twice the time that this probe
+   * took, within limits, because etcd may just be slow.
+   */
   private void ended(long start, ProbeResponse<?> response) {
     isInFlight = false;
     timeout = Limits.clamp(2 * response.took(), ProbeLimits.MIN_TIMEOUT, ProbeLimits.MAX_TIMEOUT);
@@ -109,7 +125,7 @@ public final class QuorumProber {
       listener.onRefusal(response.code());
       return;
     }
-    if (!health.isBalancer()) { // or else the RepeatedProbe knows which time counts
+    if (!health.isBalancer()) { // behind an L7 load balancer, RepeatedProbe records the time
       health.confirmations().probeTook(health.clock().nanoTime() - start);
     }
     if (response.isAuthRefusal()) {

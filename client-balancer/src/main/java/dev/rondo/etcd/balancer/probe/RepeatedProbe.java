@@ -13,12 +13,14 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * A probe through a balancer of requests. It is sent again if it is late or refused, because the
- * next request goes to another member. The first answer counts. While the balancer is only
- * suspected, a refusal by etcd counts too.
+ * A probe that is sent through an L7 load balancer. If a request is overdue or rejected, the probe
+ * sends another one, because the load balancer may route that request to another member. The first
+ * successful response is the probe's result. While the connection is only suspected to lead to an
+ * L7 load balancer, a rejection by etcd is a result too.
  *
- * <p>A member is faulty if an earlier request is still not answered a while after that. Being
- * overtaken proves less, because members answer in any order after a stall. Thread-safe.
+ * <p>The probe reports a faulty member if an earlier request is still unanswered some time after a
+ * later request has succeeded. The order of the responses alone would prove less, because members
+ * answer in any order after a stall. Thread-safe.
  */
 final class RepeatedProbe<R> {
   private final Scheduler scheduler;
@@ -32,13 +34,13 @@ final class RepeatedProbe<R> {
   // guarded by this
   private int sent;
   private int refused;
-  private final BitSet unanswered = new BitSet(); // requests that wait, or have seen no leader
+  private final BitSet unanswered = new BitSet(); // pending, or rejected for lack of a leader
   private boolean isOver;
 
   /**
-   * Creates a probe that was not sent.
+   * Creates a probe without sending it.
    *
-   * @param request sends one request, and passes on its response
+   * @param request sends one request, and passes the response to the given callback
    */
   RepeatedProbe(
       ProbeSender sender,
@@ -59,11 +61,14 @@ final class RepeatedProbe<R> {
   }
 
   /**
-   * Sends the request that follows so many others, unless it was sent or is not needed. The second
-   * request of a probe is always allowed, or a probe at a frozen member could earn none.
+   * Sends the next request, if exactly {@code earlier} requests have been sent so far and the probe
+   * has no result yet.
+   *
+   * <p>The second request needs no budget. Responses refill the budget, so with an empty budget, a
+   * probe whose first request reached a frozen member could otherwise not refill it.
    */
   private void sendAfter(int earlier) {
-    boolean isKnown = health.isBalancer(); // and not only suspected
+    boolean isKnown = health.isBalancer(); // as opposed to only suspected
     synchronized (this) {
       boolean isDue =
           !isOver && sent == earlier && sent < (isKnown ? 2 : 1) * BalancerLimits.UNLUCKY_REQUESTS;
@@ -95,7 +100,7 @@ final class RepeatedProbe<R> {
       isOver = isLast;
     }
     if (result == ProbeResult.ANSWERED && isKnown) {
-      repeats.earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
+      repeats.earn(earlier > 0 ? 3 : 1); // a repetition that has helped refills the budget more
 
       long sinceFirst = scheduler.nanoTime() - start;
       Runnable report = () -> report(earlier, response.took(), sinceFirst);
@@ -112,7 +117,10 @@ final class RepeatedProbe<R> {
     }
   }
 
-  /** The refusal counts if no other request is under way, and none may follow. */
+  /**
+   * Sends another request after a rejection. The rejection becomes the probe's result only if no
+   * other request is in flight and no further request may be sent.
+   */
   private void afterRefusal(int earlier, ProbeResponse<R> refusal) {
     sendAfter(earlier + 1);
     synchronized (this) {
@@ -124,7 +132,11 @@ final class RepeatedProbe<R> {
     then.accept(refusal);
   }
 
-  /** If no member is faulty, the time of the last request would understate a stall of all. */
+  /**
+   * Records whether an earlier request has revealed a faulty member, and how long the probe took.
+   * If no member is faulty, the time counts from the first request, because the time of the last
+   * request alone would understate a stall of all members.
+   */
   private synchronized void report(int answered, long took, long sinceFirst) {
     boolean isFaultShown = unanswered.previousSetBit(answered - 1) >= 0;
     if (isFaultShown) {

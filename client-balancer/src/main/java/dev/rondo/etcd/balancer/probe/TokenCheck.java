@@ -10,15 +10,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a member has forgotten the token, or whether that is from before a restore.
- * etcd judges a simple token only once it has applied the index at its end. A restore begins the
- * log anew, so requests with an old token wait for good.
+ * Detects an authentication token that no longer works, either because a restarted member has
+ * forgotten it, or because it was issued before etcd was restored from a backup.
  *
- * <p>A member that has answered a linearizable read has applied the index of every earlier token of
- * its cluster. So each round sends a request with the token. If that is late, the same request
- * follows without the token, and then such a read. The token is void if several rounds get through
- * while no request with it does. A cut or an overload holds up all of them alike, and so causes no
- * read, whose refusal etcd may log.
+ * <p>etcd's simple tokens end with a Raft log index, and a member validates a token only after it
+ * has applied that index. A restore starts a new log, so requests with an old token hang instead of
+ * being rejected.
+ *
+ * <p>The check relies on this fact: a member that has answered a linearizable read has applied the
+ * index of every token that its cluster issued before that read. Each round of the check sends a
+ * request with the token. If that request is overdue, the check sends the same request without the
+ * token, and then a linearizable read. If several rounds complete while no request with the token
+ * is answered, the token is discarded.
+ *
+ * <p>A network partition or an overload also delays the request without the token. The check then
+ * does not get as far as the read, whose rejection etcd may log.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -35,9 +41,10 @@ public final class TokenCheck {
   }
 
   /**
-   * Shows the token to a member that was just connected, before a call does.
+   * Sends the token to a newly connected member, to find out before a call does whether the member
+   * has restarted and forgotten the token. Only simple tokens need this.
    *
-   * @param needsRequest false if the request for its status will do that
+   * @param needsRequest false if a status probe with the token is going to be sent anyway
    */
   public void introduce(boolean needsRequest) {
     Token token = sender.token();
@@ -50,7 +57,10 @@ public final class TokenCheck {
     }
   }
 
-  /** Checks whether it is this token that makes requests wait, unless that was just done. */
+  /**
+   * Starts checking whether this token makes requests hang, unless a check is running or has just
+   * finished.
+   */
   public void start(Token token) {
     if (!sender.credentials.isDiscarded(token)
         && running == null
@@ -103,7 +113,7 @@ public final class TokenCheck {
           response -> {
             if (response.result() == ProbeResult.ANSWERED) {
               round(number + 1);
-            } else { // a restored cluster has no leader at first
+            } else { // retry, because a restored cluster has no leader at first
               timers.schedule(() -> read(number), ProbeLimits.TOKEN_HEAD_START);
             }
           });
@@ -114,7 +124,7 @@ public final class TokenCheck {
       nextAt = timers.scheduler().nanoTime() + LoginLimits.PROBE_PAUSE;
     }
 
-    /** Nothing is sent, and no response counts, after the end of this run. */
+    /** Sends a request. Once this run has ended, sends nothing and ignores late responses. */
     private void send(
         ProbeRequest<?, ?> request, @Nullable Token sent, Consumer<ProbeResponse<?>> then) {
       if (equals(running)) {

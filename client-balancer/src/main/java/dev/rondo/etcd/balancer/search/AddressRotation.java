@@ -6,12 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Takes the addresses of one host in turn, those that are new first. Confined to one thread. */
+/**
+ * Rotates through the IP addresses of one host name, preferring addresses that have not been tried
+ * yet. Not thread-safe.
+ */
 public final class AddressRotation {
-  private final Set<SocketAddress> tried = new LinkedHashSet<>(); // the longest ago first
+  private final Set<SocketAddress> tried = new LinkedHashSet<>(); // least recently tried first
   private List<SocketAddress> addresses = List.of();
 
-  /** Takes the result of a lookup. An address that goes and comes back counts as new. */
+  /**
+   * Sets the addresses from a DNS lookup. An address that disappears and later returns counts as
+   * untried again.
+   */
   public void update(List<SocketAddress> found) {
     addresses = found;
     tried.retainAll(Set.copyOf(found));
@@ -21,7 +27,7 @@ public final class AddressRotation {
     return untried().isPresent();
   }
 
-  /** Returns the address whose turn it is, and records that it is tried. */
+  /** Returns the next address to try, and marks it as tried. */
   public SocketAddress next() {
     SocketAddress next = untried().orElseGet(() -> tried.iterator().next());
     tried(next);

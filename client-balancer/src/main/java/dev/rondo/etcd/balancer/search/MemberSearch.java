@@ -18,11 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the endpoints connect again until each voter is reached, or further tries bring nobody new.
+ * Finds the members behind endpoints that lead to several members, such as the address of an L4
+ * load balancer. It makes the endpoints open further connections until each voter is connected, or
+ * until further tries find no new member. A <em>try</em> is one such connection attempt.
  *
- * <p>The member list says whether a voter is missing. Its URLs are never connected. The search
- * hurries for the leader, and while no majority of the voters is connected. A majority has a member
- * of every quorum.
+ * <p>The member list shows whether a voter is missing. The client never connects to the URLs in
+ * that list. The search is faster while the leader is missing, and while fewer than a majority of
+ * the voters are connected. A majority is enough, because it includes at least one member of every
+ * possible quorum.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -33,20 +36,21 @@ public final class MemberSearch {
   private final LongSupplier leader;
   private final Runnable onChange;
   private final SearchPace pace;
-  private @Nullable MemberRoster roster; // null until a member has answered or refused
+  private @Nullable MemberRoster roster; // null until a member has sent or denied the list
   private Set<Long> reached = Set.of();
   private int triesInFlight;
-  private int turn; // of the endpoints
+  private int turn; // round-robin position among the candidate endpoints
   private @Nullable Timer nextTry;
-  private @Nullable Timer nextList; // null until the first request
+  private @Nullable Timer nextList; // null until the member list has been requested
   private boolean isStopped;
 
   /**
    * Creates a search that does nothing before the first {@link #update}.
    *
-   * @param maxConnections for each endpoint
-   * @param leader returns the ID of the leader; 0 if it is unknown, or may be down
-   * @param onChange has {@link #update} called, because a try has ended or a list has come
+   * @param maxConnections the maximum number of connections for each endpoint
+   * @param leader returns the leader's ID, or 0 if the leader is unknown or may be down
+   * @param onChange runs when a try has ended or a member list has arrived, and must cause a call
+   *     of {@link #update}
    */
   public MemberSearch(
       ContextTimers timers,
@@ -62,7 +66,9 @@ public final class MemberSearch {
     this.pace = new SearchPace(timers.scheduler());
   }
 
-  /** Handles a change of the connections, or of the verdicts about their members. */
+  /**
+   * Schedules the next try, if one is needed. Called when the connections or the verdicts change.
+   */
   public void update() {
     Timer.stop(nextTry);
     if (!isNeeded()) {
@@ -78,7 +84,10 @@ public final class MemberSearch {
     }
   }
 
-  /** Forgets the member list, because other endpoints may be of another cluster. */
+  /**
+   * Forgets the member list and restarts the search, because the new endpoints may belong to
+   * another cluster.
+   */
   public void endpointsChanged() {
     Timer.stop(nextList);
     nextList = null;
@@ -86,32 +95,38 @@ public final class MemberSearch {
     pace.restart();
   }
 
-  /** Begins again with quick tries. */
+  /** Resets the backoff, so that the next tries follow each other quickly. */
   public void restart() {
     pace.restart();
   }
 
-  /** Handles a new token, without which the list may have been refused. */
+  /** Requests the member list if it is still missing, because it may have needed the new token. */
   public void tokenChanged() {
     if (roster == null && isNeeded()) {
       list();
     }
   }
 
-  /** Returns whether another member may be found in a moment. */
+  /** Returns whether the search is making quick tries, and so may find another member shortly. */
   public boolean isLooking() {
     return isNeeded() && pace.isQuick() && !candidates().isEmpty();
   }
 
-  /** Returns false if each endpoint is taken for the address of one member. */
+  /**
+   * Returns whether an endpoint may lead to further members. Returns false if the client assumes
+   * that each endpoint leads to exactly one member.
+   */
   public boolean mayHideMembers() {
     boolean isAlone = roster != null && roster.voters() == 1;
     return isNeeded() && !isAlone;
   }
 
   /**
-   * Returns whether a voter should be found behind this endpoint. If all tries for a minute lead to
-   * a sound minority, the balancer keeps this client from members that are alive.
+   * Returns whether a voter is missing behind this endpoint.
+   *
+   * <p>Returns false if, for about a minute, all tries have succeeded but have reached only a
+   * healthy minority of the voters. The other members must then be alive, and the load balancer is
+   * just not sending this client to them.
    */
   public boolean missesVoterAt(SearchedEndpoint endpoint) {
     return isNeeded()
@@ -119,7 +134,7 @@ public final class MemberSearch {
         && (hasMajority() || isStranded() || endpoint.hasFailedTry() || !pace.isSlowest());
   }
 
-  /** Returns the voters whose absence behind this endpoint is hardly bad luck. */
+  /** Returns the IDs of the voters whose absence behind this endpoint is unlikely to be chance. */
   public List<Long> overdueVoters(SearchedEndpoint endpoint) {
     List<Long> missing = roster().voterIds().stream().filter(id -> !reached.contains(id)).toList();
     boolean isOnlySuspect = missing.size() == 1 && endpoint.hasFailedTry() && !pace.isQuick();
@@ -143,7 +158,7 @@ public final class MemberSearch {
             || endpoints.get().stream().anyMatch(each -> each.connections().size() > 1));
   }
 
-  /** Requests the member list now, and again at intervals, because the cluster may grow. */
+  /** Requests the member list now, and again periodically, because the cluster may grow. */
   private void list() {
     Timer.stop(nextList);
     nextList = null;
@@ -159,7 +174,7 @@ public final class MemberSearch {
     }
   }
 
-  /** A refusal does not replace a list that is known. */
+  /** Handles a new member list. A denied request does not replace a list that is already known. */
   private void listed(MemberRoster next) {
     if (roster != null && next.hasMoreThan(roster)) {
       pace.restart();
@@ -184,13 +199,16 @@ public final class MemberSearch {
       return;
     }
     if (before.containsAll(reached) && hasMajority()) {
-      pace.restartSlowly(); // the member that was lost will not be back at once
+      pace.restartSlowly(); // the lost member will not be back immediately
     } else {
       pace.restart();
     }
   }
 
-  /** Before the list has come, only a member that fails is a reason to look. */
+  /**
+   * Returns whether another try should be scheduled. Before the member list has arrived, the client
+   * only searches if it has no healthy voter.
+   */
   private boolean isWorthATry(List<SearchedEndpoint> candidates) {
     if (candidates.isEmpty() || isStranded()) {
       return !candidates.isEmpty();
@@ -228,8 +246,8 @@ public final class MemberSearch {
   }
 
   /**
-   * Returns the endpoints behind which a missing voter may be. Each endpoint that is not connected
-   * stands for one of those.
+   * Returns the endpoints behind which a missing voter may be found. Each endpoint without a
+   * connection is assumed to account for one of the missing voters.
    */
   private List<SearchedEndpoint> candidates() {
     long unconnected =
@@ -257,8 +275,8 @@ public final class MemberSearch {
   }
 
   /**
-   * Returns whether the endpoint has led to several voters. One that was replaced does not count,
-   * because its successor may have its address.
+   * Returns whether the endpoint has led to more than one voter. A member that has left the cluster
+   * does not count, because its replacement may have the same address.
    */
   public boolean isBalanced(SearchedEndpoint endpoint) {
     return roster().votersAmong(endpoint.shownMembers()) > 1;
@@ -272,7 +290,7 @@ public final class MemberSearch {
     return !hasMajority() && connections().noneMatch(MonitoredConnection::isSoundVoter);
   }
 
-  /** Returns the latest member list, or one that is unknown. */
+  /** Returns the latest member list, or {@link MemberRoster#UNKNOWN} if there is none. */
   public MemberRoster roster() {
     return Objects.requireNonNullElse(roster, MemberRoster.UNKNOWN);
   }
@@ -289,8 +307,12 @@ public final class MemberSearch {
     return member.connection().member().memberId();
   }
 
-  /** Another connection is of no use at a server without an identity, or a balancer of requests. */
+  /**
+   * Returns whether the connection leads to one particular member. That is not the case for a
+   * server that reports no member ID, or for an L7 load balancer, so more connections would not
+   * help there.
+   */
   private static boolean isOneMember(MonitoredConnection member) {
-    return memberId(member) != 0 || !member.quorum().canConfirm(); // a learner may name no ID
+    return memberId(member) != 0 || !member.quorum().canConfirm(); // a learner may report no ID
   }
 }

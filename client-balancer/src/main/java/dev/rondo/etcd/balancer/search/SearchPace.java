@@ -6,16 +6,18 @@ import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 
 /**
- * Says when the next try to find a member is due. Each try costs a healthy member a handshake, and
- * all clients miss the same member at the same time. So a few tries follow each other at once, and
- * then the pauses double. Confined to one thread.
+ * The backoff between the connection attempts (<em>tries</em>) of a {@link MemberSearch}.
+ *
+ * <p>Each try costs a healthy member a handshake, and when a member fails, all clients search for
+ * it at the same time. So only the first few tries follow each other quickly, and after that the
+ * delay doubles with each try. Not thread-safe.
  */
 final class SearchPace {
   private final Scheduler scheduler;
   private final Budget budget;
   private int tries; // since the last restart
-  private long missingLeader; // 0 unless the leader works, and is not connected
-  private long lastAt; // the latest try or restart
+  private long missingLeader; // the leader's ID if it works but is not connected; otherwise 0
+  private long lastAt; // when the current delay started
   private double jitter = 1;
 
   SearchPace(Scheduler scheduler) {
@@ -24,12 +26,16 @@ final class SearchPace {
     this.budget = new Budget(SearchLimits.TRIES, scheduler::nanoTime);
   }
 
-  /** Begins again with the quick tries. */
+  /** Resets the backoff, so that the next tries are quick ones. */
   void restart() {
     tries = 0;
   }
 
-  /** Writes that go to a follower wait when that fails, so the leader is worth more tries. */
+  /**
+   * Sets the ID of a leader that is not connected, or 0 for none. A missing leader gets more quick
+   * tries, because writes have to go through a follower meanwhile, and are held up if that follower
+   * fails.
+   */
   void setMissingLeader(long id) {
     if (id != 0 && id != missingLeader) {
       restart();
@@ -41,7 +47,7 @@ final class SearchPace {
     return missingLeader != 0 ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
   }
 
-  /** Begins again with the shortest pause after the quick tries. */
+  /** Resets the backoff to its shortest delay, but skips the quick tries. */
   void restartSlowly() {
     tries = SearchLimits.QUICK_TRIES;
     beginPause();
@@ -50,7 +56,8 @@ final class SearchPace {
   /**
    * Records the start of a try.
    *
-   * @param counts false for an address that was never tried, which says nothing about the others
+   * @param counts whether the try increases the backoff. False for an address that has never been
+   *     tried, because its result says nothing about the other addresses
    */
   void tryStarted(boolean counts) {
     budget.spend(1);
@@ -68,13 +75,14 @@ final class SearchPace {
   }
 
   /**
-   * Returns whether the tries should have met each of so many members, but for a chance below 1 %.
+   * Returns whether there have been enough tries to reach each of {@code members} members. The
+   * chance of having missed a particular member is then below 1 %.
    */
   boolean hasTriedEachOf(int members) {
     return tries >= SearchLimits.QUICK_TRIES * members;
   }
 
-  /** Returns whether the pauses have stopped growing, which takes about a minute. */
+  /** Returns whether the backoff has reached its maximum, which takes about a minute. */
   boolean isSlowest() {
     return slowPause() >= Limits.IDLE;
   }
@@ -83,21 +91,25 @@ final class SearchPace {
     return Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries());
   }
 
-  /** Returns whether the tries are used up that an endpoint gets if it shows only one member. */
+  /**
+   * Returns whether the search has used all the tries that it spends on an endpoint that keeps
+   * leading to the same member.
+   */
   boolean isExhausted() {
     return tries >= SearchLimits.MAX_TRIES;
   }
 
   /**
-   * Returns the time until the next try, if that is a quick one.
+   * Returns the nanoseconds until the next quick try.
    *
-   * @param usual the time that a try should get. It grows when many clients start at once
+   * @param usual the time to allow for one try, in nanoseconds. It grows when many clients start at
+   *     the same time
    */
   long untilQuickTry(boolean isTryInFlight, long usual) {
     return until(isTryInFlight ? Math.max(SearchLimits.QUICK_PAUSE, 2 * usual) : usual);
   }
 
-  /** Returns the time until the next try, if that is a slow one. */
+  /** Returns the nanoseconds until the next try, once the quick tries are used up. */
   long untilSlowTry(long maxPause) {
 
     return until((long) (Math.min(slowPause(), maxPause) * jitter));

@@ -6,31 +6,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** An endpoint, as the {@link MemberSearch} sees it. Called in gRPC's synchronization context. */
+/**
+ * The view of an endpoint that the {@link MemberSearch} needs. Called in gRPC's synchronization
+ * context.
+ */
 public interface SearchedEndpoint {
   Endpoint endpoint();
 
-  /** Returns the connections that serve, the oldest first. */
+  /** Returns the endpoint's connections that are in use, oldest first. */
   List<MonitoredConnection> connections();
 
-  /** Returns the IDs of all members to which the endpoint has ever led. */
+  /** Returns the IDs of all members that the client has ever reached through this endpoint. */
   Set<Long> shownMembers();
 
-  /** Returns how long it took to make the latest connection. */
+  /** Returns how long it took to establish the latest connection. */
   Duration connectTime();
 
-  /** Returns whether the latest lookup of the host had an address that was never tried. */
+  /** Returns whether the latest DNS lookup returned an address that has never been tried. */
   boolean hasUntriedAddress();
 
-  /** Returns whether a try has failed since a member was last found there. */
+  /** Returns whether a connection attempt has failed since a member was last found here. */
   boolean hasFailedTry();
 
   /**
-   * Makes one more connection, and keeps it if it leads to a member that is not connected.
+   * Opens one more connection, and keeps it if it leads to a member that is not connected yet.
    *
-   * @param isForNewAddress whether to do nothing unless the host has an address that was never
+   * @param isForNewAddress if true, connects only if the host has an address that has never been
    *     tried
-   * @param then runs after the connection was kept, was closed, or has failed
+   * @param then runs after the connection has been kept, has been closed, or has failed
    */
   void tryAnother(boolean isForNewAddress, Runnable then);
 }

@@ -1,10 +1,10 @@
 /**
- * Finds the members behind an endpoint that stands for several: a name with several addresses, or a
- * balancer of connections. Not for users.
+ * Finds the members behind an endpoint that leads to several members: a DNS name with several
+ * addresses, or an L4 (TCP) load balancer. Internal; not for use by applications.
  *
- * <p>{@link dev.rondo.etcd.balancer.search.MemberSearch} decides whether another connection is
- * worth a try, and {@link dev.rondo.etcd.balancer.search.SearchPace} when. See {@code
- * docs/decisions/one-address.md}.
+ * <p>Start with {@link dev.rondo.etcd.balancer.search.MemberSearch}, which decides whether to open
+ * another connection. {@link dev.rondo.etcd.balancer.search.SearchPace} decides when. For the
+ * reasons, see {@code docs/decisions/one-address.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.search;
