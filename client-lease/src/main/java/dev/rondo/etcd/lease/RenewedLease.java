@@ -273,10 +273,11 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   private void reportUnhandled(LeaseLoss.Reason reason) {
+    String loss = reason == LeaseLoss.Reason.EXPIRED ? "has expired" : "was revoked";
     String warning =
-        ("lease %s %s, so etcd has deleted its keys; add an onLoss listener, or use selfHealing"
-                + " to restore the lease and its bound keys automatically")
-            .formatted(id, reason == LeaseLoss.Reason.EXPIRED ? "has expired" : "was revoked");
+        "lease %s %s, so etcd has deleted its keys;".formatted(id, loss)
+            + " add an onLoss listener, or use selfHealing to restore the lease and its bound keys"
+            + " automatically";
     renewer.calls().reportUnhandledEnd("lease", Code.LEASE_NOT_FOUND, warning);
   }
 
