@@ -60,7 +60,7 @@ public class AsyncLeaseClient {
   /**
    * How long to wait for a cancelled grant to be applied before the lease is revoked a second time.
    */
-  private static final Duration LATE_GRANT = Duration.ofSeconds(1);
+  private static final Duration LATE_GRANT_WAIT = Duration.ofSeconds(1);
 
   private static final String GRANT = "lease grant";
   private static final String REVOKE = "lease revoke";
@@ -115,7 +115,7 @@ public class AsyncLeaseClient {
             GRANT,
             granted,
             (grant, failure) -> {
-              if (mayHaveBeenDone(failure, Code.NO_SPACE)) {
+              if (mayHaveBeenApplied(failure, Code.NO_SPACE)) {
                 return Operations.chain(
                     GRANT, within(deadline).revoke(id), (none, ignored) -> granted);
               }
@@ -138,7 +138,7 @@ public class AsyncLeaseClient {
                 (none, failure) -> {
                   if (hasCode(failure, Code.LEASE_NOT_FOUND)) {
                     TaskLoop tasks = renewer().tasks();
-                    tasks.execute(() -> tasks.after(LATE_GRANT, () -> revokeAgain(id, ttl)));
+                    tasks.execute(() -> tasks.after(LATE_GRANT_WAIT, () -> revokeAgain(id, ttl)));
                   }
                 });
   }
@@ -217,7 +217,7 @@ public class AsyncLeaseClient {
         REVOKE,
         revoked,
         (nothing, failure) ->
-            mayHaveBeenDone(failure, Code.LEASE_NOT_FOUND)
+            mayHaveBeenApplied(failure, Code.LEASE_NOT_FOUND)
                 ? CompletableFuture.completedFuture(null)
                 : revoked);
   }
@@ -552,7 +552,7 @@ public class AsyncLeaseClient {
    * Returns whether a call failed with the code {@code refusal} and an unknown outcome, so that it
    * may have been applied despite the error.
    */
-  private static boolean mayHaveBeenDone(@Nullable Throwable failure, Code refusal) {
+  private static boolean mayHaveBeenApplied(@Nullable Throwable failure, Code refusal) {
     return failure instanceof EtcdException refused
         && refused.code() == refusal
         && refused.outcome() == WriteOutcome.UNKNOWN;

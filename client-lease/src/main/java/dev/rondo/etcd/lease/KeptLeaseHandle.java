@@ -84,7 +84,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   void start() {
     renewer.registry().add(lease); // not in a task, so that keptLeases() lists it immediately
-    renewer.tasks().execute(lease::join);
+    renewer.tasks().execute(lease::startRenewals);
   }
 
   /** Returns a future that completes when a server has confirmed that the lease exists. */
@@ -246,7 +246,7 @@ final class KeptLeaseHandle implements KeptLease {
       leaving.forEach(open::remove);
       isLast = open.isEmpty();
     }
-    renewer.tasks().execute(() -> leaving.forEach(RenewedLease::leave));
+    renewer.tasks().execute(() -> leaving.forEach(RenewedLease::stopRenewals));
     return isLast;
   }
 

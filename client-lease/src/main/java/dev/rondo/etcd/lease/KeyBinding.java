@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * state. Only one request is in flight at a time, so that requests cannot overtake each other.
  *
  * <p>Confined to the lease's task loop, except for the listener methods {@link #onPut} and {@link
- * #onDoubt}.
+ * #onPossibleChange}.
  */
 final class KeyBinding implements BoundKeyWatcher.KeyListener {
   /** The collection that holds all bindings of the lease. */
@@ -70,7 +70,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   // What the client knows about the key in etcd.
   private BoundKey status;
   private long revision; // the last known mod revision
-  private boolean isInDoubt; // the key may have changed since the last request was sent
+  private boolean needsCheck; // the key may have changed since the last request was sent
 
   // The state of the requests for this key.
   private Calls calls;
@@ -105,22 +105,22 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
    * responsible for calling {@link BindingPhase#endWait} on the returned phase.
    */
   private BindingPhase moveTo(BindingPhase other) {
-    BindingPhase left = phase;
+    BindingPhase previous = phase;
     phase = other;
-    if (left instanceof Wanted before
+    if (previous instanceof Wanted before
         && !(other instanceof Wanted now && now.value().equals(before.value()))) {
       replaced.add(before.value());
     }
-    if (other.isWatched() && !left.isWatched()) {
+    if (other.isWatched() && !previous.isWatched()) {
       watcher.add(fullKey, this);
-    } else if (left.isWatched() && !other.isWatched()) {
+    } else if (previous.isWatched() && !other.isWatched()) {
       watcher.remove(fullKey, this);
     }
     if (!isBound()) {
       next = null;
       Timer.stop(retry);
     }
-    return left;
+    return previous;
   }
 
   /** Reports the following requests to observers as steps of {@code call}, until that call ends. */
@@ -139,9 +139,9 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   void unbind(@Nullable OperationFuture<Void> caller) {
-    BindingPhase left = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
+    BindingPhase previous = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
     owner.unbound(status.key()); // first, because a woken caller may list the keys immediately
-    left.endWait(cancelled("the key was unbound before its put was confirmed"));
+    previous.endWait(cancelled("the key was unbound before its put was confirmed"));
     if (isLeaseKept()) {
       request(Request.DELETE);
     } else {
@@ -154,9 +154,9 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   private void unbindWithoutRequest(@Nullable EtcdException failure) {
-    BindingPhase left = moveTo(new Unbound());
+    BindingPhase previous = moveTo(new Unbound());
     owner.unbound(status.key());
-    left.endWait(failure);
+    previous.endWait(failure);
     if (inFlight == null) {
       owner.forget(this);
     }
@@ -175,7 +175,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     if (caller.isCancelled() || before == null) {
       unbind(null);
     } else {
-      goBack(before, wanted.bind(), null);
+      revertTo(before, wanted.bind(), null);
     }
   }
 
@@ -196,7 +196,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     if (before == null) {
       unbindWithoutRequest(failure);
     } else {
-      goBack(before, bind, failure);
+      revertTo(before, bind, failure);
     }
   }
 
@@ -204,7 +204,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
    * Reverts to the previously bound value, so that a failed update does not remove an existing
    * registration.
    */
-  private void goBack(Bytes before, Bind bind, @Nullable EtcdException failure) {
+  private void revertTo(Bytes before, Bind bind, @Nullable EtcdException failure) {
     moveTo(new Bound(before, bind)).endWait(failure);
     request(Request.RESTORE);
   }
@@ -240,7 +240,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     boolean isOwnExpected =
         inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
     if (!isOwnExpected || !lease.equals(owner.leasePhase().lease().id()) || isOutdated(value)) {
-      doubt();
+      requestCheck();
     }
   }
 
@@ -252,21 +252,21 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   @Override
-  public void onDoubt() {
-    tasks.execute(this::doubt);
+  public void onPossibleChange() {
+    tasks.execute(this::requestCheck);
   }
 
-  private void doubt() {
-    isInDoubt = true;
-    checkIfInDoubt();
+  private void requestCheck() {
+    needsCheck = true;
+    checkIfNeeded();
   }
 
   /**
    * Reads the key if it may have changed. A {@code PENDING} key needs no read, because the upcoming
    * put reveals its state.
    */
-  private void checkIfInDoubt() {
-    if (isInDoubt && isBound() && inFlight == null && status.state() != BoundKey.State.PENDING) {
+  private void checkIfNeeded() {
+    if (needsCheck && isBound() && inFlight == null && status.state() != BoundKey.State.PENDING) {
       request(Request.CHECK);
     }
   }
@@ -290,7 +290,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     }
     next = null;
     inFlight = now;
-    isInDoubt = false;
+    needsCheck = false;
     var unused =
         send(now, kept.lease().id())
             .whenComplete(
@@ -321,7 +321,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
       if (stored != null) {
         succeeded(wanted, isOutdated(stored.value()) ? StoredKey.MISSING : stored);
       } else if (request == Request.CHECK) {
-        retry = tasks.after(backoff.next(), this::doubt);
+        retry = tasks.after(backoff.next(), this::requestCheck);
       } else if (failure instanceof EtcdException known) {
         refused(known);
       }
@@ -337,7 +337,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
       case PENDING -> retry = tasks.after(backoff.next(), this::putAgain);
       case TAKEN -> {}
     }
-    checkIfInDoubt();
+    checkIfNeeded();
   }
 
   private void refused(EtcdException failure) {

@@ -106,7 +106,7 @@ final class LeaseRenewer implements AutoCloseable {
    *
    * @param limit the jitter never extends the delay beyond this value
    */
-  long spread(long delay, long limit) {
+  long addJitter(long delay, long limit) {
     long room = Math.min(delay / 10, Math.max(0, limit - delay));
     return delay + (long) (room * calls.scheduler().random().nextDouble());
   }

@@ -40,14 +40,15 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   private static final Logger log = LoggerFactory.getLogger(RenewalStreams.class);
 
   /** The maximum number of timed-out streams that are kept open for late responses. */
-  private static final int MAX_LEFT = 2;
+  private static final int MAX_TIMED_OUT_STREAMS = 2;
 
   private final LeaseRenewer renewer;
   private final Calls calls;
   private final StreamReopener reopener; // each response resets its backoff
   private final LeaderTrial trial;
   private final Set<RenewedLease> due = new LinkedHashSet<>(); // waiting to be sent
-  private final Deque<RenewalStream> left = new ArrayDeque<>(); // kept open for late responses
+  private final Deque<RenewalStream> timedOutStreams =
+      new ArrayDeque<>(); // kept open for late responses
 
   /**
    * The maximum number of leases that may have renewals in flight. When a server rejects a renewal,
@@ -177,11 +178,11 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       log.debug("no response from {}: renewing leases over another stream", silent.where());
       EtcdException failure =
           failure(Code.DEADLINE_EXCEEDED, silent.where(), "no response in time");
-      leave(silent, failure);
+      failOverFrom(silent, failure);
       silent.first().ifPresent(renewer::separate);
-      left.addLast(silent);
-      if (left.size() > MAX_LEFT) {
-        left.removeFirst().cancel("no response");
+      timedOutStreams.addLast(silent);
+      if (timedOutStreams.size() > MAX_TIMED_OUT_STREAMS) {
+        timedOutStreams.removeFirst().cancel("no response");
       }
       open();
     }
@@ -204,7 +205,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       window = (int) Math.min(2L * window, Integer.MAX_VALUE);
     } else if (trial.succeedsWith(from)) {
       log.debug("moving lease renewals to the leader {}", from.where());
-      vacate().forEach(old -> old.cancel("renewals move to the leader"));
+      detachStreams().forEach(old -> old.cancel("renewals move to the leader"));
       reopener.avoidNone();
       use(from);
     }
@@ -217,9 +218,9 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
    * nothing else to wait for.
    */
   void forgetLate(LeaseId id) {
-    for (RenewalStream old : List.copyOf(left)) {
+    for (RenewalStream old : List.copyOf(timedOutStreams)) {
       if (old.forget(id)) {
-        left.remove(old);
+        timedOutStreams.remove(old);
         old.cancel("no response is needed any more");
       }
     }
@@ -235,7 +236,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
         "switching lease renewals to a new stream after an invalid response; if this recurs, check"
             + " the server and any proxy in front of it: {}",
         failure.getMessage());
-    leave(from, failure);
+    failOverFrom(from, failure);
     openLater();
     from.cancel("malformed answer");
   }
@@ -243,17 +244,17 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   @Override
   public void ended(RenewalStream over, @Nullable EtcdException failure) {
     if (current == null || !streams().contains(over)) {
-      left.remove(over);
+      timedOutStreams.remove(over);
       return;
     }
     if ((failure == null || !mayConcernOneLease(failure.code())) && current.drop(over)) {
-      takeBack(over);
+      requeueUnanswered(over);
       flush();
       return;
     }
     log.debug("the stream that renews leases ended at {}; reopening it", over.where(), failure);
     if (failure != null && calls.isFinal(failure)) {
-      leave(over, failure);
+      failOverFrom(over, failure);
       // Fail the callers that are waiting for a first renewal. The client keeps retrying the leases
       // that have already been confirmed.
       List.copyOf(due).forEach(lease -> lease.confirmation().completeExceptionally(failure));
@@ -262,7 +263,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     }
     LeaseId first = over.first().orElse(null);
     if (first == null || failure == null || !mayConcernOneLease(failure.code())) {
-      leave(over, failure);
+      failOverFrom(over, failure);
       openLater();
       return;
     }
@@ -278,14 +279,14 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     if (failure.code() == Code.PERMISSION_DENIED
         && !renewer.isSeparate(first)
         && streams.replace(over)) {
-      takeBack(over);
+      requeueUnanswered(over);
       renewer.separate(first);
       flush();
       return;
     }
-    leave(over, null);
-    boolean canGoOn = refused(first, over.inFlight() == 1, failure);
-    if (canGoOn && failure.code() == Code.PERMISSION_DENIED) {
+    failOverFrom(over, null);
+    boolean canResume = refused(first, over.inFlight() == 1, failure);
+    if (canResume && failure.code() == Code.PERMISSION_DENIED) {
       open(); // no backoff: there may be many such leases, and each one ends a stream
     } else {
       openLater();
@@ -341,10 +342,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
    * Fails over from the member of a failed stream: avoids that member for the next stream, and
    * cancels the other streams to it.
    */
-  private void leave(RenewalStream failed, @Nullable EtcdException failure) {
+  private void failOverFrom(RenewalStream failed, @Nullable EtcdException failure) {
     trial.cancel();
     failed.member().ifPresent(reopener::avoid);
-    vacate().stream()
+    detachStreams().stream()
         .filter(other -> other != failed)
         .forEach(other -> other.cancel("renewals move to another member"));
     if (failure != null) {
@@ -356,10 +357,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
    * Stops using the current streams, and returns them. Their unanswered renewals are queued again,
    * and the response timeouts of all queued renewals restart.
    */
-  private List<RenewalStream> vacate() {
+  private List<RenewalStream> detachStreams() {
     List<RenewalStream> old = streams();
     current = null;
-    old.forEach(this::takeBack);
+    old.forEach(this::requeueUnanswered);
     due.forEach(RenewedLease::awaitResponse);
     return old;
   }
@@ -368,7 +369,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
    * Queues the unanswered renewals of a stream again, behind the renewals that have not been sent
    * yet.
    */
-  private void takeBack(RenewalStream old) {
+  private void requeueUnanswered(RenewalStream old) {
     for (LeaseId id : old.unanswered()) {
       if (renewer.streams(id) == this) {
         due.addAll(renewer.handles(id));
@@ -380,10 +381,10 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   void end(String reason) {
     reopener.cancel();
     trial.cancel();
-    List<RenewalStream> open = new ArrayList<>(left);
+    List<RenewalStream> open = new ArrayList<>(timedOutStreams);
     open.addAll(streams());
     current = null;
-    left.clear();
+    timedOutStreams.clear();
     due.clear();
     open.forEach(old -> old.cancel(reason));
   }

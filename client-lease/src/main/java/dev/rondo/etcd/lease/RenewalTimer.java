@@ -55,9 +55,9 @@ final class RenewalTimer {
     long passed = renewer.now() - confirmedAt;
     long latest = RenewalPace.latest(ttl());
     set(
-        pace.isHurried()
-            ? renewer.spread(RenewalPace.afterAnswer(ttl(), passed), latest - passed)
-            : renewer.spread(RenewalPace.afterRenewal(ttl()), latest) - passed,
+        pace.shouldRenewEarly()
+            ? renewer.addJitter(RenewalPace.afterAnswer(ttl(), passed), latest - passed)
+            : renewer.addJitter(RenewalPace.afterRenewal(ttl()), latest) - passed,
         this::renew);
   }
 
@@ -83,7 +83,7 @@ final class RenewalTimer {
   }
 
   private void awaitResponse(long timeout) {
-    long repetition = RenewalPace.untilRepeated(ttl());
+    long repetition = RenewalPace.repeatInterval(ttl());
     if (isRepeated() && repetition < timeout) {
       set(
           repetition,

@@ -100,15 +100,15 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
-   * Makes the lease report {@code CLOSED} immediately. The caller must then run {@link #leave} on
-   * the task loop.
+   * Makes the lease report {@code CLOSED} immediately. The caller must then run {@link
+   * #stopRenewals} on the task loop.
    */
   void release() {
     isReleased = true;
   }
 
   /** Starts the renewals. This method and all methods below must be called on the task loop. */
-  void join() {
+  void startRenewals() {
     if (isReleased) {
       renewer.registry().remove(this);
     } else {
@@ -117,7 +117,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /** Stops the renewals. */
-  void leave() {
+  void stopRenewals() {
     renewer.remove(this);
     closed();
   }

@@ -54,14 +54,14 @@ public final class RenewalPace {
   }
 
   /** Returns whether the next renewal should be sent early, because the server may answer late. */
-  public boolean isHurried() {
+  public boolean shouldRenewEarly() {
     return answers == Answers.ONE_PROMPT || answers == Answers.LATE;
   }
 
   /**
-   * Returns the delay from the last response to the next renewal, for use if {@link #isHurried} is
-   * true. The delay is a quarter of the TTL, but ends no later than the moment at which the lease
-   * becomes {@code AT_RISK}.
+   * Returns the delay from the last response to the next renewal, for use if {@link
+   * #shouldRenewEarly} is true. The delay is a quarter of the TTL, but ends no later than the
+   * moment at which the lease becomes {@code AT_RISK}.
    */
   public static long afterAnswer(long ttl, long latency) {
     return Math.min(ttl / 4, Math.max(0, ttl / 3 * 2 - latency));
@@ -80,14 +80,15 @@ public final class RenewalPace {
   /**
    * Returns the interval between repetitions of a renewal, for use if {@link #isRepeated} is true.
    */
-  public static long untilRepeated(long ttl) {
+  public static long repeatInterval(long ttl) {
     return ttl / 12;
   }
 
   /**
-   * Returns the delay from sending one renewal to sending the next, for use if {@link #isHurried}
-   * is false. The delay is about 10% less than a third of the TTL, or than {@link #latest} if that
-   * is shorter, which leaves room for jitter. It is never less than a quarter of the TTL.
+   * Returns the delay from sending one renewal to sending the next, for use if {@link
+   * #shouldRenewEarly} is false. The delay is about 10% less than a third of the TTL, or than
+   * {@link #latest} if that is shorter, which leaves room for jitter. It is never less than a
+   * quarter of the TTL.
    */
   public static long afterRenewal(long ttl) {
     return Math.max(ttl / 4, Math.min(ttl / 10 * 3, latest(ttl) / 11 * 10));

@@ -147,13 +147,13 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
   }
 
   private CompletableFuture<LeaseKeepAliveResponse> renewLater() {
-    OperationFuture<Void> pause =
+    OperationFuture<Void> backoffWait =
         new OperationFuture<>(
             OPERATION, WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
-    calls.scheduler().afterOrAtClose(backoff.next(), () -> pause.end(null, null));
+    calls.scheduler().afterOrAtClose(backoff.next(), () -> backoffWait.end(null, null));
     return Operations.chain(
         OPERATION,
-        pause,
+        backoffWait,
         (none, failure) -> {
           if (deadline.nanosLeft() <= 0) {
             String detail =

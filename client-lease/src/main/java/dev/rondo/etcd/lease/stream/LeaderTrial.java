@@ -18,7 +18,7 @@ public final class LeaderTrial {
    * The minimum time between two trials. It limits how often the renewals move when elections are
    * frequent.
    */
-  private static final Duration PAUSE = Duration.ofSeconds(5);
+  private static final Duration MIN_TRIAL_INTERVAL = Duration.ofSeconds(5);
 
   private final Calls calls;
   private final Function<Calls, RenewalStream> opener;
@@ -39,7 +39,7 @@ public final class LeaderTrial {
     boolean isElsewhere = calls.leader().filter(leader -> !leader.equals(current)).isPresent();
     if (isElsewhere && calls.scheduler().nanoTime() - mayStartAt >= 0) {
       cancel();
-      mayStartAt = calls.scheduler().nanoTime() + PAUSE.toNanos();
+      mayStartAt = calls.scheduler().nanoTime() + MIN_TRIAL_INTERVAL.toNanos();
       stream = opener.apply(calls);
       stream.send(id);
     }

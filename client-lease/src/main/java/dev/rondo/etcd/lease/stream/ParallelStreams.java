@@ -30,7 +30,7 @@ public final class ParallelStreams {
    * How long to wait before adding a stream after one has ended. The stream may have ended because
    * a proxy limits the number of streams.
    */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration GROWTH_BACKOFF = Duration.ofSeconds(1);
 
   private final Calls calls;
   private final Function<Calls, RenewalStream> opener;
@@ -97,7 +97,7 @@ public final class ParallelStreams {
    * false if {@code over} is the first stream, which is not removed.
    */
   public boolean drop(RenewalStream over) {
-    mayGrowAt = calls.scheduler().nanoTime() + PAUSE.toNanos();
+    mayGrowAt = calls.scheduler().nanoTime() + GROWTH_BACKOFF.toNanos();
     return over != first() && streams.remove(over);
   }
 

@@ -134,7 +134,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
       if (event.getType() == Event.EventType.PUT) {
         listener.onPut(LeaseId.of(event.getKv().getLease()), Wire.bytes(event.getKv().getValue()));
       } else {
-        listener.onDoubt();
+        listener.onPossibleChange();
       }
     }
   }

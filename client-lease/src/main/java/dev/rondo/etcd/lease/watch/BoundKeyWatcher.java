@@ -53,7 +53,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
      * Called when the listener should read the key: after the key was deleted, and when a watch
      * starts or resumes, because changes may have been missed before that.
      */
-    void onDoubt();
+    void onPossibleChange();
   }
 
   private final class WatchedKey {
@@ -102,7 +102,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   /**
    * Starts notifying {@code listener} of changes to {@code key}. As soon as the key is being
-   * watched, the listener gets an initial call of {@link KeyListener#onDoubt}.
+   * watched, the listener gets an initial call of {@link KeyListener#onPossibleChange}.
    */
   public void add(Bytes key, KeyListener listener) {
     tasks.execute(
@@ -112,7 +112,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
           if (stream == null) {
             open();
           } else if (stream.isWatching(key)) {
-            listener.onDoubt();
+            listener.onPossibleChange();
           } else {
             stream.add(key);
           }
@@ -181,7 +181,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
     if (watched != null) {
       watched.isRefused = false;
       watched.refusals.reset();
-      watched.listeners.forEach(KeyListener::onDoubt);
+      watched.listeners.forEach(KeyListener::onPossibleChange);
     }
   }
 
