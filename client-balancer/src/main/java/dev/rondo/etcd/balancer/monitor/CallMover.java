@@ -216,7 +216,7 @@ final class CallMover {
     } else if (!attempt.isCopy()) {
       long due = Limits.backedOff(2 * pause, attempt.request().previousAttempts());
       if (call.waited() > due && witness.isFaultShown()) {
-        witness.probes().skipTurns();
+        witness.probes().advanceLoadBalancer();
         call.evict(MISDIRECTED);
       }
     }

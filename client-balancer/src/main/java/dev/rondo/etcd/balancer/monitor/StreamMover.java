@@ -64,7 +64,7 @@ final class StreamMover {
       this.startNanos = startNanos;
     }
 
-    long patience() {
+    long failoverDelay() {
       return MoveLimits.streamPatience(1 - tokens);
     }
 
@@ -136,7 +136,7 @@ final class StreamMover {
     if (!isStuck && !RoutingRules.isOvertaken(health.verdict())) {
       if (earlier != null
           && !health.isBalancer()
-          && 2 * (earlier.length + TICK) >= earlier.patience()) {
+          && 2 * (earlier.length + TICK) >= earlier.failoverDelay()) {
         earlier.pay(); // the stall almost caused a failover, so lengthen the next delay
       }
       return;
@@ -147,7 +147,7 @@ final class StreamMover {
             : new Episode(isStuck ? balancedMoves : moves, scheduler.nanoTime());
     episodes.put(attempt, episode);
     episode.length += TICK;
-    boolean mustLeave = episode.length >= episode.patience() && mustLeave(member, stream);
+    boolean mustLeave = episode.length >= episode.failoverDelay() && mustLeave(member, stream);
     if (mustLeave || (isStuck && isMisdirected(member, episode))) {
       Status why =
           mustLeave
@@ -201,7 +201,7 @@ final class StreamMover {
   private static void moveIfStillNeeded(
       MonitoredConnection member, AttemptStream attempt, Status why) {
     if (member.health().isBalancer() || RoutingRules.isOvertaken(member.health().verdict())) {
-      member.probes().skipTurns();
+      member.probes().advanceLoadBalancer();
       attempt.attempt().evict(why);
     }
   }
@@ -254,6 +254,6 @@ final class StreamMover {
     if (!episode.isOvertaken) {
       member.quorum().lookForFault();
     }
-    return wasOvertaken && (episode.length >= episode.patience() || member.isFaultShown());
+    return wasOvertaken && (episode.length >= episode.failoverDelay() || member.isFaultShown());
   }
 }

@@ -22,13 +22,13 @@ final class LastingVerdict {
    * The number of healthy samples that cancel out one unhealthy sample. The weighting makes a
    * member that stalls repeatedly count as faulty, even if each stall is short.
    */
-  private static final int UNSOUND_WEIGHT = 3;
+  private static final int UNHEALTHY_WEIGHT = 3;
 
   private MemberSample latest;
   private @Nullable MemberSample lasting; // null until a verdict is healthy or has lasted
   private int sameInARow;
-  private int soundInARow;
-  private int doubt;
+  private int healthyInARow;
+  private int faultScore;
 
   LastingVerdict(MemberSample first) {
     this.latest = first;
@@ -39,9 +39,9 @@ final class LastingVerdict {
    * call of {@link #count}.
    */
   void update(MemberSample now) {
-    sameInARow = now.hasCauseOf(latest) ? sameInARow : 0;
+    sameInARow = now.hasSameCauseAs(latest) ? sameInARow : 0;
     latest = now;
-    if (lasting == null ? now.isSound() : now.hasCauseOf(lasting)) {
+    if (lasting == null ? now.isSound() : now.hasSameCauseAs(lasting)) {
       lasting = now;
     }
   }
@@ -49,11 +49,12 @@ final class LastingVerdict {
   /** Counts the current verdict as one sample. */
   void count() {
     sameInARow++;
-    soundInARow = latest.isSound() ? soundInARow + 1 : 0;
-    doubt = isFaulty() ? 0 : Math.max(0, doubt + (latest.isSound() ? -1 : UNSOUND_WEIGHT));
+    healthyInARow = latest.isSound() ? healthyInARow + 1 : 0;
+    faultScore =
+        isFaulty() ? 0 : Math.max(0, faultScore + (latest.isSound() ? -1 : UNHEALTHY_WEIGHT));
     if (sameInARow >= SAMPLES
-        || doubt >= SAMPLES * UNSOUND_WEIGHT
-        || (isFaulty() && soundInARow >= SAMPLES)) {
+        || faultScore >= SAMPLES * UNHEALTHY_WEIGHT
+        || (isFaulty() && healthyInARow >= SAMPLES)) {
       lasting = latest;
     }
   }
@@ -82,8 +83,8 @@ final class LastingVerdict {
    */
   boolean isSettled() {
     return lasting != null
-        && latest.hasCauseOf(lasting)
-        && doubt == 0
+        && latest.hasSameCauseAs(lasting)
+        && faultScore == 0
         && latest.verdict() != MemberVerdict.NO_QUORUM;
   }
 }

@@ -31,12 +31,12 @@ final class MemberLog {
    * The number of samples (30 s) after which a verdict counts as persistent. The verdicts that a
    * member goes through during a restart are shorter.
    */
-  private static final int STAYS = 10 * LastingVerdict.SAMPLES;
+  private static final int PERSISTENT_SAMPLES = 10 * LastingVerdict.SAMPLES;
 
   /** The state of the other members. */
   enum Others {
-    SOME_SOUND,
-    NONE_SOUND,
+    SOME_HEALTHY,
+    NONE_HEALTHY,
     /**
      * No endpoint is connected, or none was connected a moment ago. An outage is logged separately.
      */
@@ -78,8 +78,9 @@ final class MemberLog {
       unloggedFaults++;
     }
     boolean isNews = unloggedFaults > 0 || verdict.isFaulty() != (loggedFault != null);
-    boolean isOutdated = loggedFault == null ? verdict.isFaulty() : !now.hasCauseOf(loggedFault);
-    if ((isNews && lines.trySpend()) || (isOutdated && verdict.hasLasted(STAYS))) {
+    boolean isOutdated =
+        loggedFault == null ? verdict.isFaulty() : !now.hasSameCauseAs(loggedFault);
+    if ((isNews && lines.trySpend()) || (isOutdated && verdict.hasLasted(PERSISTENT_SAMPLES))) {
       logVerdict(now, others);
     }
     return isNews || isOutdated || (now.isSound() && updateSlow(now));
@@ -112,7 +113,7 @@ final class MemberLog {
 
   private boolean updateSlow(MemberSample now) {
     boolean isSlow = now.verdict() == MemberVerdict.SLOW;
-    if (isSlow != isSlowLogged && verdict.hasLasted(STAYS) && slowLines.trySpend()) {
+    if (isSlow != isSlowLogged && verdict.hasLasted(PERSISTENT_SAMPLES) && slowLines.trySpend()) {
       isSlowLogged = isSlow;
       if (isSlow) {
         log.info("{} is SLOW: {}. Reads prefer other members", who(now), now.member().reason());
@@ -147,7 +148,7 @@ final class MemberLog {
 
   private static String action(MemberSample sample, Others others) {
     String calls =
-        others == Others.SOME_SOUND
+        others == Others.SOME_HEALTHY
             ? "Calls go to other members"
             : "No other member is healthy, so calls may time out";
     return sample.verdict() == MemberVerdict.NOT_CONNECTED

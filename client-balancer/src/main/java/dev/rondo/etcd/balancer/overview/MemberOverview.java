@@ -104,8 +104,8 @@ public final class MemberOverview {
       return Others.OUTAGE;
     }
     return verdicts().anyMatch(verdict -> verdict.latest().isSound())
-        ? Others.SOME_SOUND
-        : Others.NONE_SOUND;
+        ? Others.SOME_HEALTHY
+        : Others.NONE_HEALTHY;
   }
 
   private void refresh() {

@@ -47,7 +47,7 @@ record MemberSample(KnownMember member, Endpoint endpoint, boolean failsHandshak
    * problem. The reason texts are not compared, because they may alternate between connection
    * attempts.
    */
-  boolean hasCauseOf(MemberSample other) {
+  boolean hasSameCauseAs(MemberSample other) {
     return verdict() == other.verdict() && failsHandshake == other.failsHandshake;
   }
 

@@ -99,7 +99,7 @@ public final class MemberProber {
 
   /** Returns whether a status request should only be sent with the user's token. */
   private boolean needsTokenForStatus() {
-    return sender.credentials.mayNameUnknownUser()
+    return sender.credentials.mayUseCertificateAsUser()
         || (statusNeedsToken && sender.credentials.hasUser());
   }
 
@@ -214,7 +214,7 @@ public final class MemberProber {
    *     list
    */
   public void roster(Consumer<MemberRoster> then) {
-    boolean needsToken = rosterNeedsToken || sender.credentials.mayNameUnknownUser();
+    boolean needsToken = rosterNeedsToken || sender.credentials.mayUseCertificateAsUser();
     Token token = needsToken ? sender.token() : null;
     if (token != null || !needsToken) {
       sender.send(

@@ -58,7 +58,7 @@ public final class MemberRoster {
   }
 
   /** Returns whether this list contains a voter that {@code earlier} does not. */
-  public boolean hasMoreThan(MemberRoster earlier) {
+  public boolean hasNewVoterSince(MemberRoster earlier) {
     return !earlier.voters.containsAll(voters);
   }
 

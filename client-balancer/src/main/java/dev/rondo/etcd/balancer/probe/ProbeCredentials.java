@@ -44,7 +44,7 @@ public final class ProbeCredentials {
    * without a token, etcd may then use the certificate's common name as the user name, and log an
    * error because that user does not exist.
    */
-  boolean mayNameUnknownUser() {
+  boolean mayUseCertificateAsUser() {
     return tokens.get() != null && mayShowCertificate.getAsBoolean();
   }
 

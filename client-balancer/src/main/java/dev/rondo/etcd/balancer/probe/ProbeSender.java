@@ -82,7 +82,7 @@ public final class ProbeSender {
    * the client sends two probes between retries. Without these requests, every retry would reach
    * the same member. Called on any thread.
    */
-  public void skipTurns() {
+  public void advanceLoadBalancer() {
     int turns = connection.health().isBalancer() ? scheduler.random().nextInt(3) : 0;
     for (int i = 0; i < turns; i++) {
       scheduler.execute(
@@ -165,7 +165,7 @@ public final class ProbeSender {
         scheduler.deadline(timeout),
         (message, status) -> {
           var response = request.ended(message, status, scheduler.nanoTime() - start);
-          reportLife(request, response);
+          reportLiveness(request, response);
           if (token != null) {
             reportToken(token, response);
           }
@@ -181,7 +181,7 @@ public final class ProbeSender {
    * fast even when etcd itself is slow. A linearizable read counts as an ordinary response and not
    * as a probe's round trip, because its duration may include an election.
    */
-  private void reportLife(ProbeRequest<?, ?> request, ProbeResponse<?> response) {
+  private void reportLiveness(ProbeRequest<?, ?> request, ProbeResponse<?> response) {
     connection.respondedBy(response.header());
     if (FailureReason.isProxyError(response.status())) {
       expectResponse();

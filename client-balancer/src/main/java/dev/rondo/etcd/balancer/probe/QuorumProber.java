@@ -70,7 +70,7 @@ public final class QuorumProber {
 
   public void probe() {
     if (canConfirm() && !isInFlight) {
-      send(ProbeRequest.READ, sender.credentials.mayNameUnknownUser() ? sender.token() : null);
+      send(ProbeRequest.READ, sender.credentials.mayUseCertificateAsUser() ? sender.token() : null);
     }
   }
 
@@ -95,7 +95,7 @@ public final class QuorumProber {
     }
     ReadableKey key = sender.connection.readableKey();
     boolean needsRevision = key != null && (key.isProxied() || health.isBalancer());
-    if (sender.credentials.mayNameUnknownUser() || needsRevision) {
+    if (sender.credentials.mayUseCertificateAsUser() || needsRevision) {
       sender.timers.scheduler().execute(sender.credentials::logInUnlessLoggedIn);
     }
     send(ProbeRequest.heartbeat(key), sender.credentials.tokenKnownAt(sender.connection.member()));
@@ -104,7 +104,7 @@ public final class QuorumProber {
   private void send(ProbeRequest<?, ?> read, @Nullable Token token) {
     health.confirmations().probeStarted();
     long start = health.clock().nanoTime();
-    if (token == null && sender.credentials.mayNameUnknownUser()) {
+    if (token == null && sender.credentials.mayUseCertificateAsUser()) {
       health.latency(ReadPath.QUORUM).newProbe(start).ended(start, ProbeResult.REFUSED);
       health.confirmations().probeEnded(ProbeResult.REFUSED);
     } else {

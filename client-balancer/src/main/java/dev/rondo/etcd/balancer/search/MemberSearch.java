@@ -35,7 +35,7 @@ public final class MemberSearch {
   private final Supplier<List<? extends SearchedEndpoint>> endpoints;
   private final LongSupplier leader;
   private final Runnable onChange;
-  private final SearchPace pace;
+  private final SearchPace backoff;
   private @Nullable MemberRoster roster; // null until a member has sent or denied the list
   private Set<Long> reached = Set.of();
   private int triesInFlight;
@@ -63,7 +63,7 @@ public final class MemberSearch {
     this.maxConnections = maxConnections;
     this.endpoints = endpoints;
     this.onChange = onChange;
-    this.pace = new SearchPace(timers.scheduler());
+    this.backoff = new SearchPace(timers.scheduler());
   }
 
   /**
@@ -76,7 +76,7 @@ public final class MemberSearch {
     }
     noteGainsAndLosses();
     long leaderId = leader.getAsLong();
-    pace.setMissingLeader(isAnyBalanced() && !reached.contains(leaderId) ? leaderId : 0);
+    backoff.setMissingLeader(isAnyBalanced() && !reached.contains(leaderId) ? leaderId : 0);
     List<SearchedEndpoint> candidates = candidates();
     if (isWorthATry(candidates)) {
       nextTry =
@@ -92,12 +92,12 @@ public final class MemberSearch {
     Timer.stop(nextList);
     nextList = null;
     roster = null;
-    pace.restart();
+    backoff.restart();
   }
 
   /** Resets the backoff, so that the next tries follow each other quickly. */
   public void restart() {
-    pace.restart();
+    backoff.restart();
   }
 
   /** Requests the member list if it is still missing, because it may have needed the new token. */
@@ -109,7 +109,7 @@ public final class MemberSearch {
 
   /** Returns whether the search is making quick tries, and so may find another member shortly. */
   public boolean isLooking() {
-    return isNeeded() && pace.isQuick() && !candidates().isEmpty();
+    return isNeeded() && backoff.isQuick() && !candidates().isEmpty();
   }
 
   /**
@@ -131,14 +131,17 @@ public final class MemberSearch {
   public boolean missesVoterAt(SearchedEndpoint endpoint) {
     return isNeeded()
         && candidates().contains(endpoint)
-        && (hasMajority() || isStranded() || endpoint.hasFailedTry() || !pace.isSlowest());
+        && (hasMajority()
+            || lacksHealthyVoter()
+            || endpoint.hasFailedTry()
+            || !backoff.isSlowest());
   }
 
   /** Returns the IDs of the voters whose absence behind this endpoint is unlikely to be chance. */
   public List<Long> overdueVoters(SearchedEndpoint endpoint) {
     List<Long> missing = roster().voterIds().stream().filter(id -> !reached.contains(id)).toList();
-    boolean isOnlySuspect = missing.size() == 1 && endpoint.hasFailedTry() && !pace.isQuick();
-    return isBalanced(endpoint) && (isOnlySuspect || pace.hasTriedEachOf(roster().voters()))
+    boolean isOnlySuspect = missing.size() == 1 && endpoint.hasFailedTry() && !backoff.isQuick();
+    return isBalanced(endpoint) && (isOnlySuspect || backoff.hasTriedEachOf(roster().voters()))
         ? missing
         : List.of();
   }
@@ -176,13 +179,13 @@ public final class MemberSearch {
 
   /** Handles a new member list. A denied request does not replace a list that is already known. */
   private void listed(MemberRoster next) {
-    if (roster != null && next.hasMoreThan(roster)) {
-      pace.restart();
+    if (roster != null && next.hasNewVoterSince(roster)) {
+      backoff.restart();
     }
     if (roster == null || !next.equals(MemberRoster.UNKNOWN)) {
       roster = next;
     }
-    if (pace.isExhausted() && !isWorthATry(candidates())) {
+    if (backoff.isExhausted() && !isWorthATry(candidates())) {
       tryAnother(/* isForNewAddress= */ true);
     }
     onChange.run();
@@ -199,9 +202,9 @@ public final class MemberSearch {
       return;
     }
     if (before.containsAll(reached) && hasMajority()) {
-      pace.restartSlowly(); // the lost member will not be back immediately
+      backoff.restartSlowly(); // the lost member will not be back immediately
     } else {
-      pace.restart();
+      backoff.restart();
     }
   }
 
@@ -210,22 +213,24 @@ public final class MemberSearch {
    * only searches if it has no healthy voter.
    */
   private boolean isWorthATry(List<SearchedEndpoint> candidates) {
-    if (candidates.isEmpty() || isStranded()) {
+    if (candidates.isEmpty() || lacksHealthyVoter()) {
       return !candidates.isEmpty();
     }
     return roster != null
-        && (!pace.isExhausted()
+        && (!backoff.isExhausted()
             || isAnyBalanced()
             || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress));
   }
 
   private long untilNextTry(List<SearchedEndpoint> candidates) {
-    if (pace.isQuick() || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
+    if (backoff.isQuick() || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
       Duration connectTime =
           Collections.max(candidates.stream().map(SearchedEndpoint::connectTime).toList());
-      return pace.untilQuickTry(triesInFlight > 0, connectTime.toNanos() * (isStranded() ? 1 : 3));
+      return backoff.untilQuickTry(
+          triesInFlight > 0, connectTime.toNanos() * (lacksHealthyVoter() ? 1 : 3));
     }
-    return pace.untilSlowTry(isStranded() ? SearchLimits.MAX_STRANDED_PAUSE : Limits.IDLE);
+    return backoff.untilSlowTry(
+        lacksHealthyVoter() ? SearchLimits.MAX_STRANDED_PAUSE : Limits.IDLE);
   }
 
   private void tryAnother(boolean isForNewAddress) {
@@ -234,7 +239,7 @@ public final class MemberSearch {
       return;
     }
     SearchedEndpoint next = candidates.get(Math.floorMod(turn++, candidates.size()));
-    pace.tryStarted(/* counts= */ !isForNewAddress && !next.hasUntriedAddress());
+    backoff.tryStarted(/* counts= */ !isForNewAddress && !next.hasUntriedAddress());
     triesInFlight++;
     next.tryAnother(
         isForNewAddress,
@@ -286,7 +291,7 @@ public final class MemberSearch {
     return 2 * roster().votersAmong(reached) > roster().voters();
   }
 
-  private boolean isStranded() {
+  private boolean lacksHealthyVoter() {
     return !hasMajority() && connections().noneMatch(MonitoredConnection::isSoundVoter);
   }
 
