@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>If the range already exceeds a size limit when the cache is opened, opening it fails. If the
- * range exceeds a limit later, the cache ends with {@link CacheEnd.Exceeded}.
+ * range exceeds a limit later, or the cache was opened with {@link #keepTrying()}, the cache ends
+ * with {@link CacheEnd.Exceeded} instead.
  *
  * <p>Not thread-safe. Do not use this object after the lambda has returned.
  */

@@ -288,7 +288,8 @@ final class CacheContents {
     for (CacheNotifier notifier : release()) {
       isHandled = isHandled.thenCombine(notifier.end(reason), Boolean::logicalOr);
     }
-    return isHandled.whenComplete((handled, failure) -> clearMirror()); // read until then
+    // Clear the mirror last, because the listeners read it while their queues are delivered.
+    return isHandled.whenComplete((handled, failure) -> clearMirror());
   }
 
   private void clearMirror() {
