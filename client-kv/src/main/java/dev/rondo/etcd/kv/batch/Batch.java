@@ -65,7 +65,7 @@ final class Batch {
       spaceCheck = check;
       check.run(connection, this::spaceChecked);
     } else if (calls.size() > 1 && kind.isRead() && !calls.get(0).calls().areReadTxnsSafe()) {
-      sendApart();
+      sendIndividually();
       onEnd.run();
     } else {
       send();
@@ -85,7 +85,7 @@ final class Batch {
    * Returns the call with the latest deadline. That is not always the last call in the list,
    * because a thread can be paused between creating a call and adding it to the queue.
    */
-  private BatchedCall<?> youngest() {
+  private BatchedCall<?> latestDeadlineCall() {
     return Collections.max(calls, Comparator.comparingLong(BatchedCall::nanosLeft));
   }
 
@@ -100,7 +100,7 @@ final class Batch {
         observed.add(call.parent());
       }
     }
-    return youngest().calls().stepsOf(ObservedCall.sharedBy(observed));
+    return latestDeadlineCall().calls().stepsOf(ObservedCall.sharedBy(observed));
   }
 
   private void send() {
@@ -164,13 +164,13 @@ final class Batch {
     if (check != null) {
       check.deletesEnded(failure == null);
     } else if (kind.isRead() && failure instanceof EtcdException known) {
-      limits.notRead(known.code());
+      limits.getsFailed(known.code());
     }
     if (failure instanceof CancellationException) {
       String detail = "another call in the same batch was cancelled";
       EtcdException withdrawn = abandonment(Code.CANCELLED, detail, failure);
       if (isUnapplied(withdrawn)) {
-        sendApart();
+        sendIndividually();
       } else {
         failAll(withdrawn);
       }
@@ -199,14 +199,14 @@ final class Batch {
   private void failed(Throwable failure) {
     if (!(failure instanceof EtcdException known)) {
       calls.forEach(call -> call.fail(failure));
-    } else if (isRefusal(known) && (isUnapplied(known) || kind.isIdempotent())) {
+    } else if (isRejection(known) && (isUnapplied(known) || kind.isIdempotent())) {
       if (!isUnapplied(known)) {
         calls.forEach(BatchedCall::mayHaveBeenApplied);
       }
       limits.refused(known.code(), kind, calls.stream().map(BatchedCall::request).toList());
-      sendApart();
+      sendIndividually();
     } else {
-      failAll(isUnapplied(known) ? known : withoutBlame(known));
+      failAll(isUnapplied(known) ? known : withGeneralCode(known));
     }
   }
 
@@ -216,11 +216,11 @@ final class Batch {
    * duplicates, the outcome is unknown, but the exception still has the code of the rejection. That
    * code would mislead the other callers.
    */
-  private EtcdException withoutBlame(EtcdException unknown) {
-    if (!isRefusal(unknown) || unknown.code().outcome() == WriteOutcome.UNKNOWN) {
+  private EtcdException withGeneralCode(EtcdException unknown) {
+    if (!isRejection(unknown) || unknown.code().outcome() == WriteOutcome.UNKNOWN) {
       return unknown;
     }
-    Code code = youngest().nanosLeft() <= 0 ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
+    Code code = latestDeadlineCall().nanosLeft() <= 0 ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
     return mayBeApplied(
         code,
         "the client could not determine whether etcd applied the batch with this write",
@@ -236,7 +236,7 @@ final class Batch {
    * Returns whether a failure may have been caused by one particular call or by combining the
    * calls, so that sending them individually may help.
    */
-  private static boolean isRefusal(EtcdException failure) {
+  private static boolean isRejection(EtcdException failure) {
     Code.Category category = failure.code().category();
     return category != Code.Category.RETRY_LATER && category != Code.Category.CANCELLED;
   }
@@ -245,7 +245,7 @@ final class Batch {
     return failure.outcome() == WriteOutcome.NOT_APPLIED;
   }
 
-  private void sendApart() {
+  private void sendIndividually() {
     for (BatchedCall<?> call : calls) {
       new Batch(kind, limits, List.of(call), () -> {}).send();
     }

@@ -101,7 +101,7 @@ final class BatchLimits {
    * Called when a batch of gets has failed. If the cause may be that the values were too large in
    * total, drops the limit on gets to its minimum.
    */
-  void notRead(Code code) {
+  void getsFailed(Code code) {
     if (code == Code.DEADLINE_EXCEEDED || code == Code.RESPONSE_TOO_LARGE) {
       gets = MIN_GETS;
     }

@@ -32,11 +32,11 @@ final class BatchQueue {
    * A group of calls that are sent together, with the time at which they left the queue. Compared
    * by identity.
    */
-  static final class Departure {
+  static final class OutgoingBatch {
     final List<BatchedCall<?>> calls;
     private final long time;
 
-    private Departure(List<BatchedCall<?>> calls, long time) {
+    private OutgoingBatch(List<BatchedCall<?>> calls, long time) {
       this.calls = calls;
       this.time = time;
     }
@@ -45,7 +45,7 @@ final class BatchQueue {
   private final BatchKind kind;
   private final BatchLimits limits;
   private final long maxWait; // in nanoseconds, like all times here
-  private final Deque<Departure> inFlight = new ArrayDeque<>(4); // dropped after maxWait
+  private final Deque<OutgoingBatch> inFlight = new ArrayDeque<>(4); // dropped after maxWait
   private int callsInFlight;
   private List<BatchedCall<?>> waiting = new ArrayList<>();
   private @Nullable BatchSpace space; // null while no call waits
@@ -58,14 +58,14 @@ final class BatchQueue {
   }
 
   /** Adds a call, and returns the batches that must be sent now. */
-  List<Departure> add(BatchedCall<?> call, long now) {
-    Departure earlier = null;
+  List<OutgoingBatch> add(BatchedCall<?> call, long now) {
+    OutgoingBatch earlier = null;
     if (space != null && (now - waitingSince >= maxWait || !space.take(call.request()))) {
-      earlier = depart(now);
+      earlier = release(now);
     }
     waiting.add(call);
     if (!isHeldBack(now)) {
-      return earlier == null ? List.of(depart(now)) : List.of(earlier, depart(now));
+      return earlier == null ? List.of(release(now)) : List.of(earlier, release(now));
     }
     if (space == null) {
       space = new BatchSpace(limits, kind);
@@ -76,7 +76,7 @@ final class BatchQueue {
   }
 
   /** Records that a request has completed, and returns the batch that must be sent now, if any. */
-  List<Departure> ended(Departure request, long now) {
+  List<OutgoingBatch> ended(OutgoingBatch request, long now) {
     if (inFlight.remove(request)) {
       callsInFlight -= request.calls.size();
     }
@@ -84,10 +84,10 @@ final class BatchQueue {
   }
 
   /** Returns the batch that must be sent now, if any. */
-  List<Departure> due(long now) {
+  List<OutgoingBatch> due(long now) {
     return waiting.isEmpty() || (isHeldBack(now) && nanosUntilDue(now) > 0)
         ? List.of()
-        : List.of(depart(now));
+        : List.of(release(now));
   }
 
   private boolean isHeldBack(long now) {
@@ -97,8 +97,8 @@ final class BatchQueue {
     return callsInFlight >= MAX_IN_FLIGHT;
   }
 
-  private Departure depart(long now) {
-    Departure request = new Departure(waiting, now);
+  private OutgoingBatch release(long now) {
+    OutgoingBatch request = new OutgoingBatch(waiting, now);
     inFlight.add(request);
     callsInFlight += waiting.size();
     waiting = new ArrayList<>();

@@ -2,7 +2,7 @@ package dev.rondo.etcd.kv.batch;
 
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.kv.batch.BatchQueue.Departure;
+import dev.rondo.etcd.kv.batch.BatchQueue.OutgoingBatch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,18 +40,18 @@ final class Batcher {
     update(kind, queue -> queue.add(call, scheduler.nanoTime()));
   }
 
-  private void update(BatchKind kind, Function<BatchQueue, List<Departure>> change) {
-    List<Departure> departures;
+  private void update(BatchKind kind, Function<BatchQueue, List<OutgoingBatch>> change) {
+    List<OutgoingBatch> outgoing;
     synchronized (this) {
       BatchQueue queue = queues.computeIfAbsent(kind, absent -> new BatchQueue(kind, limits));
-      departures = change.apply(queue);
+      outgoing = change.apply(queue);
       if (queue.isIdle()) {
         queues.remove(kind);
       } else if (queue.hasWaitingCalls() && withTimer.add(kind)) {
         scheduler.after(queue.nanosUntilDue(scheduler.nanoTime()), Runnable::run, () -> due(kind));
       }
     }
-    for (Departure each : departures) {
+    for (OutgoingBatch each : outgoing) {
       new Batch(kind, limits, each.calls, () -> ended(kind, each)).start();
     }
   }
@@ -62,7 +62,7 @@ final class Batcher {
    * batch. Otherwise the first new call would be sent alone, and the callers would never end up in
    * one batch. If there is only a single caller, the thread switch is skipped.
    */
-  private void ended(BatchKind kind, Departure request) {
+  private void ended(BatchKind kind, OutgoingBatch request) {
     Runnable next = () -> update(kind, queue -> queue.ended(request, scheduler.nanoTime()));
     if (request.calls.size() == 1 && !hasWaitingCalls(kind)) {
       next.run();

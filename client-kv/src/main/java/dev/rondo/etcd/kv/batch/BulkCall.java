@@ -168,13 +168,15 @@ public final class BulkCall<E, R, T> {
     List<Element<R>> batch = new ArrayList<>();
     BatchSpace space = new BatchSpace(limits, kind);
     for (Element<R> element = first; element != null; element = peek()) {
-      boolean mayShare = element.request().mayShare(sender);
-      if (mustWait(element) || !(mayShare || batch.isEmpty()) || !space.take(element.request())) {
+      boolean isBatchable = element.request().isBatchable(sender);
+      if (mustWait(element)
+          || !(isBatchable || batch.isEmpty())
+          || !space.take(element.request())) {
         break;
       }
       batch.add(element);
       source.take();
-      if (!mayShare || batch.size() == window.calls(element.request())) {
+      if (!isBatchable || batch.size() == window.calls(element.request())) {
         break;
       }
     }

@@ -23,7 +23,7 @@ final class BulkProgress {
    * The number of rejected keys at which the call stops. With this many rejections, the problem is
    * unlikely to be specific to individual keys.
    */
-  private static final int MAX_REFUSALS = 1000;
+  private static final int MAX_REJECTED_KEYS = 1000;
 
   private final String operation;
   private final PackedKeys done = new PackedKeys();
@@ -52,7 +52,7 @@ final class BulkProgress {
       (failure.outcome() == WriteOutcome.UNKNOWN ? unknown : notDone).add(key);
     }
     failures.put(key, failure);
-    if (!isAboutKey(failure) || failures.size() >= MAX_REFUSALS) {
+    if (!isKeySpecific(failure) || failures.size() >= MAX_REJECTED_KEYS) {
       stop(failure);
     } else if (cause == null) {
       cause = failure;
@@ -83,7 +83,7 @@ final class BulkProgress {
     return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, why);
   }
 
-  private static boolean isAboutKey(EtcdException failure) {
+  private static boolean isKeySpecific(EtcdException failure) {
     return switch (failure.code()) {
       case PERMISSION_DENIED, KEY_NOT_FOUND, REQUEST_TOO_LARGE, RESPONSE_TOO_LARGE ->
           failure.outcome() == WriteOutcome.NOT_APPLIED;

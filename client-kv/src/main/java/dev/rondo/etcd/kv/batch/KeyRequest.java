@@ -148,7 +148,7 @@ public record KeyRequest<T>(
    * Returns whether this call may be batched, which requires that it behaves the same in a batch as
    * it does alone.
    */
-  boolean mayShare(WriteSender sender) {
+  boolean isBatchable(WriteSender sender) {
     if (isRead()) {
       return op.getRequestRange().getRangeEnd().isEmpty();
     }

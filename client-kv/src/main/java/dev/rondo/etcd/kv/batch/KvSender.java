@@ -94,7 +94,7 @@ public final class KvSender {
   }
 
   private <T> CompletableFuture<T> send(Batcher queues, KeyRequest<T> request) {
-    if (!request.mayShare(writes) || request.bytes() > MAX_CALL_BYTES) {
+    if (!request.isBatchable(writes) || request.bytes() > MAX_CALL_BYTES) {
       return request.alone().apply(writes);
     }
     Runnable onEnd;

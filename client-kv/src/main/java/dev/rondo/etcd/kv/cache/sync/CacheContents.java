@@ -29,7 +29,7 @@ final class CacheContents {
   private final @Nullable CacheMirror mirror;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile List<CacheNotifier> notifiers = List.of(); // written under the lock
-  private volatile boolean isOver; // closed or ended; written under the lock
+  private volatile boolean isTerminated; // closed or ended; written under the lock
   private volatile @Nullable HeldSnapshot latest; // written under the lock
   private volatile boolean isOutdated; // the store was replaced; written under the lock
   private volatile boolean isChanging; // an update is in progress; set under the lock
@@ -58,7 +58,7 @@ final class CacheContents {
    * Marks the contents as outdated because etcd's store has been replaced. The next load is then
    * accepted even if its revision is lower.
    */
-  void outdate() {
+  void markOutdated() {
     lock.lock();
     try {
       isOutdated = true;
@@ -90,7 +90,7 @@ final class CacheContents {
   boolean load(HeldSnapshot loaded) {
     HeldSnapshot before = beginChange();
     try {
-      if (isOver || (!isOutdated && loaded.revision().compareTo(revision()) < 0)) {
+      if (isTerminated || (!isOutdated && loaded.revision().compareTo(revision()) < 0)) {
         return false;
       }
       if (before == null) {
@@ -157,7 +157,7 @@ final class CacheContents {
     List<CacheNotifier> told;
     lock.lock();
     try {
-      if (isOver) {
+      if (isTerminated) {
         clearMirror(); // the cache was closed while the mirror was being updated
         return;
       }
@@ -216,7 +216,7 @@ final class CacheContents {
     HeldSnapshot held;
     lock.lock();
     try {
-      if (isOver) {
+      if (isTerminated) {
         return null;
       }
       notifier = new CacheNotifier(this, listener, executor);
@@ -268,8 +268,8 @@ final class CacheContents {
     return mirror == null ? timeout : mirror.codec().explain(timeout);
   }
 
-  boolean isOver() {
-    return isOver;
+  boolean isTerminated() {
+    return isTerminated;
   }
 
   /** Releases the contents, and removes the listeners. */
@@ -301,7 +301,7 @@ final class CacheContents {
   private List<CacheNotifier> release() {
     lock.lock();
     try {
-      isOver = true;
+      isTerminated = true;
       latest = null;
       List<CacheNotifier> last = notifiers;
       notifiers = List.of();

@@ -46,7 +46,7 @@ final class CacheNotifier implements CacheSubscription {
   private int changes; // in the queue; guarded by lock
   private long bytes; // in the queue; guarded by lock
   private long deliveredNumber; // snapshot number after all queued batches; guarded by lock
-  private @Nullable HeldSnapshot lastDelivered; // base for a pending difference; guarded by lock
+  private @Nullable HeldSnapshot differenceBase; // base for a pending difference; guarded by lock
 
   CacheNotifier(CacheContents contents, CacheListener listener, Executor executor) {
     this.contents = contents;
@@ -72,14 +72,14 @@ final class CacheNotifier implements CacheSubscription {
   void offer(HeldSnapshot before, HeldSnapshot after, CacheBatch batch) {
     lock.lock();
     try {
-      if (lastDelivered != null || after.number() <= deliveredNumber) {
+      if (differenceBase != null || after.number() <= deliveredNumber) {
         return; // the listener gets these changes as part of a difference
       }
       long size = batch.changes().stream().mapToLong(CacheNotifier::size).sum();
       int count = batch.changes().size();
       if (changes > 0
           && (changes + count > MAX_PENDING_CHANGES || bytes + size > MAX_PENDING_BYTES)) {
-        lastDelivered = before;
+        differenceBase = before;
       } else {
         waiting.add(batch);
         changes += count;
@@ -144,12 +144,12 @@ final class CacheNotifier implements CacheSubscription {
         bytes -= first.changes().stream().mapToLong(CacheNotifier::size).sum();
         return Optional.of(first);
       }
-      from = lastDelivered;
+      from = differenceBase;
       to = contents.latest();
       if (from == null || to == null) {
         return Optional.empty();
       }
-      lastDelivered = null;
+      differenceBase = null;
       deliveredNumber = to.number();
     } finally {
       lock.unlock();
@@ -213,7 +213,7 @@ final class CacheNotifier implements CacheSubscription {
     lock.lock();
     try {
       waiting.clear();
-      lastDelivered = null;
+      differenceBase = null;
     } finally {
       lock.unlock();
     }

@@ -142,7 +142,7 @@ public final class WatchedKeyCache implements KeyCache {
    * Returns whether this cache uses the same connection as {@code others}, and the namespace {@code
    * names}.
    */
-  public boolean isOf(Calls others, Namespace names) {
+  public boolean belongsTo(Calls others, Namespace names) {
     return calls.history().equals(others.history())
         && namespace.addPrefix(range).equals(names.addPrefix(range));
   }
@@ -194,7 +194,7 @@ public final class WatchedKeyCache implements KeyCache {
     if (reason != null) {
       return CacheEndedException.of(reason, options);
     }
-    if (contents.isOver()) {
+    if (contents.isTerminated()) {
       return EtcdException.of(
           Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "the cache has been closed", null);
     }
@@ -342,7 +342,7 @@ public final class WatchedKeyCache implements KeyCache {
         loaded = new TreeMap<>();
         bytes = 0;
         if (page.isRestored()) {
-          contents.outdate();
+          contents.markOutdated();
         }
       }
       for (KeyValue kv : page.kvs()) {

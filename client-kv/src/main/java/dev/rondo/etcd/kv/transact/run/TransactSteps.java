@@ -33,8 +33,8 @@ final class TransactSteps {
    */
   private static final Duration MAX_BACKOFF = Duration.ofMillis(100);
 
-  /** The upper limit for {@link #commitTime}, which is otherwise 5% of the timeout. */
-  private static final Duration MAX_COMMIT_TIME = Duration.ofMillis(500);
+  /** The upper limit for {@link #commitMargin}, which is otherwise 5% of the timeout. */
+  private static final Duration MAX_COMMIT_MARGIN = Duration.ofMillis(500);
 
   private final Calls calls;
   private final SharedDeadline deadline;
@@ -43,7 +43,7 @@ final class TransactSteps {
    * The time that must be left for a commit to be sent, in nanoseconds. A commit that is sent with
    * less time left is likely to time out with an unknown outcome.
    */
-  private final long commitTime;
+  private final long commitMargin;
 
   private final Backoff backoff;
   private final AtomicInteger conflicts = new AtomicInteger();
@@ -64,7 +64,7 @@ final class TransactSteps {
     this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
     this.deadline = new SharedDeadline(this.calls, OPERATION);
     this.caller = newFuture(Runnable::run);
-    this.commitTime = Math.min(timeout / 20, MAX_COMMIT_TIME.toNanos());
+    this.commitMargin = Math.min(timeout / 20, MAX_COMMIT_MARGIN.toNanos());
   }
 
   /** Sends a request with the remaining time as its timeout, and blocks until it completes. */
@@ -75,7 +75,7 @@ final class TransactSteps {
 
   /** Throws if too little time is left for a commit to be answered. */
   void requireTimeToCommit() {
-    requireTime(commitTime);
+    requireTime(commitMargin);
   }
 
   /**
@@ -84,7 +84,7 @@ final class TransactSteps {
    * effort on runs that cannot finish in time.
    */
   void requireTimeToRun() {
-    requireTime(2 * commitTime);
+    requireTime(2 * commitMargin);
   }
 
   private void requireTime(long nanos) {
@@ -126,7 +126,7 @@ final class TransactSteps {
    */
   void backOff() {
     long pause = backoff.next().toNanos();
-    requireTime(pause + 2 * commitTime);
+    requireTime(pause + 2 * commitMargin);
     try {
       calls.scheduler().sleep(Duration.ofNanos(pause));
     } catch (InterruptedException e) {

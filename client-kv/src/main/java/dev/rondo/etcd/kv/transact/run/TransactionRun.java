@@ -188,7 +188,8 @@ final class TransactionRun implements Transaction {
   public void readFrom(KeyCache cache) {
     requireNonNull(cache, "cache");
     requireUsable();
-    if (!(cache instanceof WatchedKeyCache own && own.isOf(scope.calls(), scope.namespace()))) {
+    if (!(cache instanceof WatchedKeyCache own
+        && own.belongsTo(scope.calls(), scope.namespace()))) {
       throw new IllegalArgumentException(
           "the cache must belong to the same connection and namespace as the transaction");
     }

@@ -35,7 +35,7 @@ final class ChangeDelivery<T> {
    */
   Optional<DecodingException> put(KeyValue kv) {
     try {
-      if (keys.isNamed(kv.key()) && !isClosed.getAsBoolean()) {
+      if (keys.isInView(kv.key()) && !isClosed.getAsBoolean()) {
         put(keys.entry(kv));
       }
       return Optional.empty();
@@ -49,7 +49,7 @@ final class ChangeDelivery<T> {
   }
 
   void delete(Bytes key, Revision revision) {
-    if (keys.isNamed(key) && KeyText.isText(key)) {
+    if (keys.isInView(key) && KeyText.isText(key)) {
       deliver(new TypedChange<>(keys.name(key), Optional.empty(), revision));
     }
   }

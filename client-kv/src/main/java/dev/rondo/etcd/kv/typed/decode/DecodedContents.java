@@ -67,7 +67,7 @@ public final class DecodedContents<T> implements CacheMirror {
   public void apply(List<CacheChange> changes) {
     TreePMap<Bytes, DecodedValue<T>> after = values;
     for (CacheChange change : changes) {
-      if (change instanceof CacheChange.Put put && keys.isNamed(put.key())) {
+      if (change instanceof CacheChange.Put put && keys.isInView(put.key())) {
         after = after.plus(put.key(), decode(put.kv(), after.get(put.key())));
       } else {
         after = after.minus(change.key());

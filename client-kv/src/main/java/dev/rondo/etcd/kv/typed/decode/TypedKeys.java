@@ -79,7 +79,7 @@ public record TypedKeys<T>(
 
   /**
    * Returns the range that covers all keys of the view. It also covers the key that equals the
-   * prefix, which is not part of the view; {@link #isNamed} filters that key out.
+   * prefix, which is not part of the view; {@link #isInView} filters that key out.
    */
   public KeyRange range() {
     return KeyRange.prefix(prefix);
@@ -89,7 +89,7 @@ public record TypedKeys<T>(
    * Returns whether a key in {@link #range} belongs to the view, which means that it is longer than
    * the prefix.
    */
-  public boolean isNamed(Bytes key) {
+  public boolean isInView(Bytes key) {
     return key.size() > prefix.size();
   }
 
@@ -133,7 +133,7 @@ public record TypedKeys<T>(
   public void addAll(Iterable<KeyValue> kvs, Map<String, T> values) {
     for (KeyValue kv : kvs) {
       try {
-        if (isNamed(kv.key())) {
+        if (isInView(kv.key())) {
           values.put(name(kv.key()), decode(kv));
         }
       } catch (DecodingException e) {
