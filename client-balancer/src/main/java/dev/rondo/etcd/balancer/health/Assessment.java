@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * One member while the {@link Judge} weighs it. The rules read the evidence here, and leave their
- * findings. It does not outlive the tick.
+ * The working state for one member during one tick of the {@link Judge}. The rules read the
+ * member's evidence from this object and write their findings to it. At the end of the tick it is
+ * turned into an immutable {@link Ruling}.
  */
 final class Assessment {
   final long now;
@@ -49,7 +50,7 @@ final class Assessment {
     return false;
   }
 
-  /** As {@link #isAnyOther}, with this member. */
+  /** Returns whether this member or any other member meets the condition. */
   boolean isAny(Predicate<Assessment> condition) {
     return condition.test(this) || isAnyOther(condition);
   }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The health of all members of one channel. It gives their evidence to the {@link Judge}, in gRPC's
- * synchronization context.
+ * The health state that all members of one gRPC channel share. At each tick, this class collects
+ * the evidence about each member, passes it to the {@link Judge}, and hands each member its ruling.
+ * The ticks run in gRPC's synchronization context.
  */
 public final class ClusterHealth {
   final LivenessSettings settings;
@@ -39,7 +40,10 @@ public final class ClusterHealth {
     this.heartbeat = settings.heartbeat().toNanos();
   }
 
-  /** Gives each member its ruling for this tick, and returns for how long the ticks may pause. */
+  /**
+   * Runs the {@link Judge} for one tick, and stores each member's ruling. Returns how long the
+   * ticks may be suspended, in nanoseconds.
+   */
   public long judge(Map<MemberHealth, ConnectionState> members) {
     List<MemberEvidence> each = new ArrayList<>();
     members.forEach((health, connection) -> each.add(health.takeEvidence(connection)));
@@ -60,14 +64,22 @@ public final class ClusterHealth {
     hashingUntil = clock.nanoTime() + took;
   }
 
-  /** Returns how long the latest login took, less the time since. */
+  /**
+   * Returns the duration of the latest login minus the time since it completed, and at least 0.
+   * After a slow login, the members may be busy hashing other clients' passwords for about this
+   * long.
+   */
   long hashingTime() {
     return Math.max(0, hashingUntil - clock.nanoTime());
   }
 
   /**
-   * Adds 5 to 10 %, in whole ticks. So clients do not beat in step, and the heartbeats and the rare
-   * other probes stay within the rate. An interval below one second gets one tick or none.
+   * Returns the next watch heartbeat interval: the configured interval plus a jitter of 5 to 10 %,
+   * in whole ticks. An interval below one second gets a jitter of one tick or none.
+   *
+   * <p>The jitter keeps clients from sending their heartbeats at the same time. It only lengthens
+   * the interval, so that the heartbeats and the occasional other probes together stay within the
+   * configured rate.
    */
   private long nextHeartbeat() {
     long interval = settings.heartbeat().toNanos();

@@ -10,32 +10,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what shows that one member has a quorum, and is current. A member that answers a
- * linearizable read or a write has applied all that was committed before the request
- * <em>began</em>. So it is the start of a call that counts: a member that lags answers calls all
- * the time, but only old ones.
+ * Collects the evidence that one member has a quorum and is up to date ("current"). A confirmation
+ * is a successful linearizable read, write or quorum probe. It proves that the member has applied
+ * everything that was committed before the request <em>started</em>. This class therefore records
+ * when the request started, not when it was answered: a lagging member also sends responses all the
+ * time, but only to old requests.
  *
- * <p>Calls report on any thread, and streams read on any. The rest runs in gRPC's synchronization
- * context.
+ * <p>Calls may report, and streams may read, on any thread. Everything else runs in gRPC's
+ * synchronization context.
  */
 public final class Confirmations {
   private final TickClock clock;
   private final long createdAt;
-  private final AtomicLong currentAt; // createdAt until the first confirmation
+  private final AtomicLong currentAt; // equals createdAt until the first confirmation
   private final ResponseTime time = new ResponseTime();
 
-  private volatile long settledAt; // currentAt as it was one to two ticks ago
+  private volatile long settledAt; // the value of currentAt one to two ticks ago
   private long currentAtLastTick;
   private volatile LatestProbe probe;
   private volatile long awaitedAt;
   private int awaitedTick;
-  private long blindProbeAt; // the start of the latest probe that showed no revision
+  private long blindProbeAt; // the start of the latest probe that returned no revision
   private volatile long faultUntil;
   private volatile int confirmedTick = -1;
   private int refusedTick = -1;
-  private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
-  private long leaderlessSince; // when it first said so, without a sign of a leader since
-  private volatile boolean mayRenewWhenDeposed = true; // unless the version is known
+  private volatile @Nullable Long leaderlessAt; // when the member last reported having no leader
+  private long leaderlessSince; // the first of an unbroken series of such reports
+  private volatile boolean mayRenewWhenDeposed = true; // assumed until the version is known
 
   Confirmations(TickClock clock) {
     this.clock = clock;
@@ -49,7 +50,10 @@ public final class Confirmations {
     this.probe = new LatestProbe(createdAt, false, createdAt, false);
   }
 
-  /** Records a call that needed a quorum. Called for each, so it avoids volatile writes. */
+  /**
+   * Records the success of a call that needed a quorum. This runs for every such call, so it writes
+   * the volatile field at most once per tick.
+   */
   public void quorumShown() {
     int now = clock.now();
     if (confirmedTick != now) {
@@ -57,9 +61,13 @@ public final class Confirmations {
     }
   }
 
-  /** Records a call for keys that a quorum has confirmed. */
+  /**
+   * Records the success of a linearizable read or a write of keys, which proves that the member was
+   * up to date at {@code start}.
+   */
   public void revisionShown(long start, long took) {
-    if (isAwaited() && start - awaitedAt >= 0) { // it has overtaken the probe, and stands for it
+    // The call started after the unanswered probe, so it can serve as that probe's answer.
+    if (isAwaited() && start - awaitedAt >= 0) {
       time.probeAnswered(took);
     }
     time.responded(took);
@@ -70,7 +78,7 @@ public final class Confirmations {
     currentAt.accumulateAndGet(start, (one, other) -> one - other > 0 ? one : other);
   }
 
-  /** Records the start of a quorum probe. There is only one at a time. */
+  /** Records the start of a quorum probe. At most one is in flight at a time. */
   public void probeStarted() {
     probe = new LatestProbe(clock.nanoTime(), true, probe.endedAt(), probe.wasRefused());
     if (!isAwaited()) {
@@ -80,17 +88,24 @@ public final class Confirmations {
     clock.start();
   }
 
-  /** Records how long a probe has taken that was answered. */
+  /** Records the duration of an answered quorum probe. */
   public void probeTook(long took) {
     time.probeAnswered(took);
   }
 
-  /** Records that one member behind a balancer has failed a probe which another has answered. */
+  /**
+   * Records that some member behind an L7 load balancer is faulty: one copy of a probe was
+   * answered, while an earlier copy was not.
+   */
   public void memberFailed() {
     faultUntil = clock.nanoTime() + Limits.MAX_EVIDENCE_AGE;
   }
 
-  /** Records that the probe was refused for its user, which shows a quorum but no revision. */
+  /**
+   * Records that etcd rejected the probe because of missing credentials or permissions. etcd checks
+   * those only after it has contacted the leader, so the rejection confirms a quorum, but it
+   * contains no revision.
+   */
   public void probeWasBlind() {
     blindProbeAt = probe.startedAt();
   }
@@ -104,7 +119,7 @@ public final class Confirmations {
     } else if (result == ProbeResult.REFUSED) {
       refusedTick = clock.now();
     }
-    clock.start(); // the next tick may end a verdict
+    clock.start(); // the next tick may clear a verdict
   }
 
   void setLeaderless(boolean isLeaderless) {
@@ -116,7 +131,7 @@ public final class Confirmations {
     mayRenewWhenDeposed = may;
   }
 
-  /** Returns the evidence, and begins the next tick. */
+  /** Returns the evidence for the current tick, and starts collecting for the next tick. */
   Quorum take() {
     long awaitedFor = isAwaited() ? clock.since(awaitedTick) : -1;
     long sinceConfirmed = clock.since(confirmedTick);
@@ -142,15 +157,19 @@ public final class Confirmations {
   }
 
   /**
-   * Returns whether the member has shown no leader since it said that it sees none, however long
-   * ago.
+   * Returns whether the member has reported that it has no leader, and has not shown a leader
+   * since. Unlike in {@link #isLeaderless}, the report does not expire.
    */
   boolean isLastWordLeaderless() {
     Long seenAt = leaderlessAt;
     return seenAt != null && !isCurrentAt(seenAt);
   }
 
-  /** Returns whether it has just said so, or has said so for longer than an election takes. */
+  /**
+   * Returns whether the member should be reported to operators as having no leader. That is the
+   * case if its latest such report is recent, or if it has been repeating the report for longer
+   * than an election takes. A sign of a leader cancels the report.
+   */
   boolean staysLeaderless() {
     Long seenAt = leaderlessAt;
     long election = 2 * Limits.ELECTION_TIMEOUT;
@@ -179,8 +198,14 @@ public final class Confirmations {
   }
 
   /**
-   * A leader that waits for its disk may go on answering after it was deposed. Its successor
-   * started the time of the lease anew, no earlier than when the probe began to wait.
+   * Returns the time from which the TTL of a confirmed lease renewal may safely be counted. This is
+   * normally {@code sentAt}.
+   *
+   * <p>On old etcd versions, a leader that is waiting for its disk may keep confirming renewals
+   * after it has been deposed. While a quorum probe is unanswered, the result is therefore capped
+   * at one election timeout after the start of that probe. This is safe because a new leader
+   * restarts each lease's TTL, no earlier than when the probe began to wait, and adds an election
+   * timeout.
    */
   long renewalCountsFrom(long sentAt) {
     long limit = awaitedAt + Limits.ELECTION_TIMEOUT;

@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What a connection reports about itself at one tick.
+ * A snapshot of one connection and its requests in flight, taken at one tick for the {@link Judge}.
  *
- * @param isReady whether new attempts may use it
- * @param isOpen whether it can be probed
- * @param isVoter whether it is ready, and its member can confirm a quorum
- * @param isBalancer whether it leads to a balancer of requests
- * @param isReceiving whether a large message is arriving, behind which others may have to wait
- * @param isSaturated whether that has gone on for so long that it may fill the network
- * @param stalledFor for how long its event loop has not kept up
+ * @param isReady whether new attempts may use the connection
+ * @param isOpen whether probes can still be sent on the connection
+ * @param isVoter whether the connection is ready and its member can confirm a quorum, which a
+ *     learner cannot
+ * @param isBalancer whether the connection leads to an L7 load balancer
+ * @param isReceiving whether a large message is arriving, which may delay other responses
+ * @param isSaturated whether a message has been arriving for so long that it may saturate the
+ *     network
+ * @param stalledFor how long the connection's event loop has been blocked or overloaded, or 0 if it
+ *     is keeping up
  */
 public record ConnectionState(
     MemberKey member,
@@ -26,17 +29,20 @@ public record ConnectionState(
     long stalledFor,
     List<WaitingRequest> requests) {
 
-  /** What a request is for. */
+  /** The kind of a request, which determines when it counts as overdue. */
   public enum Purpose {
     LINEARIZABLE_READ,
-    /** Any other read that may be moved. */
+    /** A read that is not linearizable, and that may be retried on another member. */
     READ,
     REPEATABLE_WRITE,
     PLAIN_WRITE,
     LOGIN,
     DEFRAGMENTATION,
     OTHER_CALL,
-    /** A stream that needs a heartbeat, because it looks the same if its member applies nothing. */
+    /**
+     * A watch stream. It needs a heartbeat, because a member that has stopped applying changes
+     * looks the same as keys that do not change.
+     */
     WATCHES,
     RENEWALS
   }
@@ -44,15 +50,19 @@ public record ConnectionState(
   /**
    * A request in flight.
    *
-   * @param age the time in the ticks since its start
-   * @param waited the same since it should have arrived; negative before that
-   * @param bytes its size; 0 once it no longer counts as on its way
-   * @param moves how often its call was taken away from a member
+   * @param age the time since the request started, measured in whole ticks
+   * @param waited the age minus the extra time for uploads. It is negative while the request may
+   *     still be on its way to the member
+   * @param bytes the size of the request, or 0 once it is not considered to be in transfer any more
+   * @param moves how often the request's call has already failed over
    */
   public record WaitingRequest(
       Purpose purpose, long startedAt, long age, long waited, long bytes, int moves) {}
 
-  /** Returns whether the member would respond to a probe if it were alive. */
+  /**
+   * Returns whether a healthy member would answer a probe now: the connection is ready, and this
+   * client is not defragmenting the member.
+   */
   boolean isFree() {
     return isReady && !has(Purpose.DEFRAGMENTATION);
   }

@@ -15,7 +15,7 @@ public record ContextTimers(Executor context, Scheduler scheduler) {
     return scheduler.after(delay.toNanos(), context, task);
   }
 
-  /** Runs {@code task} after this many nanoseconds. */
+  /** Runs {@code task} after {@code delay} nanoseconds. */
   public Timer schedule(Runnable task, long delay) {
     return scheduler.after(delay, context, task);
   }

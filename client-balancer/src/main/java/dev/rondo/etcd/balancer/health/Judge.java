@@ -15,25 +15,56 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the verdicts, and the probes that the next ones need. It is a pure function of the evidence
- * about all members and of its own last result, and each call stands for one {@link Limits#TICK}.
+ * Decides the verdict of each connected member, and which actions the client should take next, such
+ * as sending a probe, failing streams over or disconnecting. The judge is a pure function of the
+ * evidence about all members and of its own previous result. {@code HealthMonitor} has it called
+ * once per {@linkplain Limits#TICK tick} (50 ms) while any response is outstanding, and carries out
+ * the actions. Ticks in which this process did not get to run are skipped, so a client-side pause
+ * does not count against a member.
+ *
+ * <p>The guiding idea is to compare the members with each other. A missing response may also be due
+ * to an election, an overloaded cluster or the client's own network, so the client fails over
+ * quickly only if another member does better.
+ *
+ * <p>Each tick has the following steps. Their order matters, because later steps see what earlier
+ * steps have written to a member's {@link Assessment}.
+ *
+ * <ol>
+ *   <li>Compute each member's thresholds ({@link Limits}) from the measured response times.
+ *   <li>{@link SilenceRules} finds members that do not respond at all ({@code SILENT}). These are
+ *       the only rules that ask for a disconnect.
+ *   <li>{@link QuorumRules} finds members that may have lost their quorum ({@code NO_QUORUM}), and
+ *       schedules watch heartbeats ({@code STALE} if they are unanswered).
+ *   <li>{@link LagRules} finds members that respond but are not up to date ({@code BEHIND}, or
+ *       {@code ISOLATED} in combination with {@code NO_QUORUM}).
+ *   <li>Decide whether streams and logins may fail over, which takes more than a verdict.
+ * </ol>
+ *
+ * <p>For example, with the default settings, a frozen follower is probed 100 ms after it was sent a
+ * read. At 200 ms it becomes {@code SILENT}, because other members have answered their probes, and
+ * the read is retried elsewhere. At 600 ms it is disconnected. {@link SilenceRules} has the details
+ * and the exceptions.
  */
 final class Judge {
   /**
-   * The evidence at one tick.
+   * The input for one tick.
    *
-   * @param shared the limits before any member is looked at
-   * @param hashingTime how long the latest login took, less the time since
-   * @param heartbeat the time between two heartbeats, with its jitter
+   * @param shared the limits with the measurements that all members share, which are the average
+   *     call durations
+   * @param hashingTime the duration of the latest login, minus the time since it completed. A slow
+   *     login suggests that all members are busy hashing passwords
+   * @param heartbeat the current interval of the watch heartbeat, including jitter
    */
   record Evidence(
       long now, Limits shared, long hashingTime, long heartbeat, List<MemberEvidence> members) {}
 
   /**
-   * The result.
+   * The output of one tick.
    *
-   * @param rulings in the order of the members
-   * @param pause for how long no verdict can change, unless there is a new request or report
+   * @param rulings one ruling for each member, in the order of {@link Evidence#members}
+   * @param round the state of the lag comparison, to be passed to the next tick
+   * @param pause how long the ticks may be suspended, because no verdict can change in that time
+   *     unless there is a new request or new evidence
    */
   record Result(List<Ruling> rulings, LagRules.Round round, long pause) {}
 
@@ -56,8 +87,10 @@ final class Judge {
   }
 
   /**
-   * A delay that all members share says nothing against any of them, and each probe would add to
-   * it. So the quickest sets the limits of all.
+   * Creates an assessment for each member, with that member's thresholds. The thresholds of all
+   * members grow with the response time of the fastest member. A delay that affects even the
+   * fastest member is no evidence against any single member, and more probes would only make it
+   * worse.
    */
   private static List<Assessment> assess(Evidence evidence) {
     long quickestResponse = Long.MAX_VALUE;
@@ -89,8 +122,15 @@ final class Judge {
   }
 
   /**
-   * A verdict outlasts the stall that has caused it, and this client may have caused the stall.
-   * Calls move anyway.
+   * Decides whether the member's streams and logins may fail over. Other calls fail over on the
+   * verdict alone, but streams need more evidence, because resuming them is costly:
+   *
+   * <ul>
+   *   <li>The member must still be overdue, since a verdict can outlast the stall that caused it.
+   *   <li>The connection's event loop must be running, or else this client may have caused the
+   *       stall.
+   *   <li>If all members have just stalled together, they must have had time to recover.
+   * </ul>
    */
   private static void allowMoves(Assessment member, LagRules.Round round) {
     boolean isStillLate =
@@ -106,8 +146,9 @@ final class Judge {
   }
 
   /**
-   * Ticks pause while nothing is awaited, until one tick before the next heartbeat, or the next
-   * probe for a login.
+   * Returns how long the ticks may be suspended as far as this member is concerned. The result is 0
+   * while a response is outstanding. Otherwise the ticks resume one tick before the next watch
+   * heartbeat, or the next probe for a waiting login, is due.
    */
   private static long pause(Assessment member, long heartbeat) {
     boolean isInUse = member.isAny(each -> !each.connection.requests().isEmpty());
@@ -135,8 +176,9 @@ final class Judge {
   }
 
   /**
-   * Streams learn of a confirmation one tick late. Behind a balancer of requests, each of them is
-   * checked at each tick.
+   * Returns whether the member's streams need another tick. That is the case while a quorum probe
+   * is in flight or the member is lagging, and just after a confirmation, which streams see only
+   * one tick later. Behind an L7 load balancer, every stream is checked at every tick.
    */
   private static boolean isUnsettled(Assessment member) {
     return member.quorum.probe().isInFlight()

@@ -11,24 +11,54 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds members that respond, but are not current: they have lost their peers, apply changes late,
- * or wait for their disk.
+ * Detects members that respond but are not up to date, because they are partitioned from the
+ * cluster, apply changes late, or are waiting for their disk. The test is a quorum probe: a
+ * linearizable read, which a member can answer only after it has caught up.
  *
- * <p>A heartbeat or a request that is late raises the doubt, and a quorum probe asks the member. If
- * that is late too, all members are probed in rounds. A round ends when one of them answers, and
- * has then overtaken those that have not. So a member is measured by the responses of others, and
- * not by the clock: if all are slow, or this client is, none falls behind.
+ * <p>Members are compared in rounds. In a round, the client probes all voting members. The round
+ * ends as soon as one member answers, and the members that have not answered by then have lost it
+ * (they are "overtaken"). A member is thus measured against the other members, not against a fixed
+ * timeout. If all members are slow, or the client itself is slow, no member counts as lagging.
+ *
+ * <p>Suppose that a linearizable read is sent to a lagging member. With the default settings:
+ *
+ * <ol>
+ *   <li>At 100 ms ({@link Limits#lateRead}), the read is overdue, and the client sends the member a
+ *       quorum probe.
+ *   <li>At 150 ms, that probe is still unanswered, so a round starts.
+ *   <li>At 200 ms, another member has answered, and the lagging member has lost the round. That is
+ *       not enough, because after a stall of all members, some member has to be the first to
+ *       answer. A second round starts.
+ *   <li>At 250 ms, the member has lost the second round too, and gets the verdict {@code BEHIND}.
+ *       Its streams and linearizable reads fail over, and new calls prefer other members.
+ * </ol>
+ *
+ * <p>Other retryable calls start these steps after 500 ms ({@link Limits#lateCall}). A watch
+ * heartbeat starts the rounds when it has been unanswered for 100 ms ({@link Limits#lateProbe}).
+ *
+ * <p>These rules never cause a disconnect. The client keeps probing a lagging member, and the
+ * verdict ends when the member answers within {@link Limits#lateProbe}. A frozen member loses
+ * rounds too, but {@link SilenceRules} gives it the more severe verdict {@code SILENT}, and
+ * disconnects it.
  */
 final class LagRules {
-  /** The comparison of all voters. */
+  /** The state of the comparison in which all voting members are probed at the same time. */
   sealed interface Round {
-    /** Returns when all members have had time to recover from a stall that they shared. */
+    /**
+     * Returns the time by which all members have had a chance to recover from a stall that affected
+     * them all. Streams do not fail over before then.
+     */
     long settledAt();
 
-    /** None is under way. Probes from before the last one without an answer start no other. */
+    /**
+     * No round is in progress.
+     *
+     * @param unansweredAt when a round last ended without any answer. An overdue probe that was
+     *     sent before then does not start a new round by itself
+     */
     record Closed(long unansweredAt, long settledAt) implements Round {}
 
-    /** All were probed, and none has answered. */
+    /** A round is in progress: all voting members have been probed, and none has answered yet. */
     record Open(long startedAt, int ticks, long unansweredAt, long settledAt) implements Round {}
   }
 
@@ -51,25 +81,34 @@ final class LagRules {
         }
       }
     }
-    if (round instanceof Round.Open open
-        && open.ticks() % 2 == 0) { // again, for those that saw no leader
+    // Repeat the probes every second tick, for members that rejected one for lack of a leader.
+    if (round instanceof Round.Open open && open.ticks() % 2 == 0) {
       voters.forEach(member -> member.want(PROBE_QUORUM));
     }
     return round;
   }
 
-  /** Returns whether a probe waits for too long, and not behind a large response. */
+  /**
+   * Returns whether the member's quorum probe is overdue. A probe is not overdue while it may be
+   * queued behind a large response.
+   */
   static boolean isLate(Assessment member) {
     LatestProbe probe = member.quorum.probe();
     long late = member.limits.lateProbe();
-    // An election fails the probe of a sound member, so the next one gets its own time.
+    // An election makes even a healthy member reject a probe, so the next probe gets its full time
+    // again.
     boolean isJustAsked =
         probe.isInFlight() ? member.now - probe.startedAt() < late : member.wants(PROBE_QUORUM);
     boolean isExcused = isJustAsked && probe.wasRefused() && !member.quorum.isLeaderless();
     return member.quorum.awaitedFor() >= late && !isExcused && !member.connection.isReceiving();
   }
 
-  /** Returns whether a quorum probe counts as a waiting call. Any data puts that off. */
+  /**
+   * Returns whether a quorum probe has been unanswered for so long that {@link SilenceRules} should
+   * treat it like a waiting call. That is the case after {@link Limits#SILENT_QUORUM_PROBE}. If any
+   * data arrives after that point, the member is left alone until it has sent nothing for {@link
+   * Limits#STALE_AFTER}.
+   */
   static boolean mayBeSilent(Assessment member) {
     long heardAfter = member.life.heardAt() - member.quorum.awaitedAt();
     LatestProbe probe = member.quorum.probe();
@@ -80,6 +119,10 @@ final class LagRules {
             || member.now - member.life.heardAt() >= Limits.STALE_AFTER);
   }
 
+  /**
+   * Returns whether the member is up to date again. A {@code BEHIND} member must also answer in
+   * time. Otherwise a member that always lags by 2 s would get calls again every 2 s.
+   */
   private static boolean hasCaughtUp(Assessment member) {
     if (member.lag instanceof Lag.Behind behind) {
       return member.quorum.isCurrentAt(behind.awaitedAt())
@@ -89,8 +132,12 @@ final class LagRules {
   }
 
   /**
-   * Calls avoid a member with a verdict, so only a probe can end it. One that has seen no leader is
-   * asked once another has a quorum. One that is behind is asked after a quarter of the time since.
+   * Returns whether to probe an unhealthy member to see if it has recovered. Calls avoid that
+   * member, so only a probe can end its verdict.
+   *
+   * <p>A lagging member is probed with a backoff of one quarter of the time since its verdict, up
+   * to {@link Limits#REPEAT}. A member without a leader is probed once another member has confirmed
+   * a quorum.
    */
   private static boolean isRecheckDue(Assessment member) {
     long probedAt = member.quorum.probe().endedAt();
@@ -118,8 +165,10 @@ final class LagRules {
   }
 
   /**
-   * A late probe matters only where something else waits, or each round on a slow cluster would
-   * cause the next. A request that has waited already stands for most of the time of the probe.
+   * Returns whether this member's unanswered probe should start a round. An overdue probe counts
+   * only if a call or stream is also in flight at the member. Otherwise, on a slow cluster, the
+   * probes of each round would start the next round. If a call is already overdue, the round starts
+   * without waiting for the probe to become overdue too.
    */
   private static boolean needsRound(Assessment member, boolean hasLateRequest, Round.Closed last) {
     boolean isProbedSince = member.quorum.probe().startedAt() - last.unansweredAt() >= 0;
@@ -128,6 +177,10 @@ final class LagRules {
         && (hasLateRequest ? member.quorum.isAwaited() : isProbedSince && isLate(member));
   }
 
+  /**
+   * Advances an open round by one tick, and closes it once a member has answered or all probes have
+   * failed.
+   */
   private static Round proceed(Round.Open open, List<Assessment> voters, long now) {
     List<Assessment> answered =
         voters.stream().filter(member -> member.quorum.isCurrentAt(open.startedAt())).toList();
@@ -150,6 +203,10 @@ final class LagRules {
     return new Round.Closed(open.unansweredAt(), now + grace);
   }
 
+  /**
+   * Records that the member has lost a round. It becomes {@code BEHIND} if it has already lost a
+   * round without answering since, and its probe is overdue.
+   */
   private static void overtake(Assessment member, List<Assessment> voters) {
     long awaitedAt = member.quorum.awaitedAt();
     if (member.lag instanceof Lag.Overtaken once

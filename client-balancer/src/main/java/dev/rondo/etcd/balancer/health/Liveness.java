@@ -3,7 +3,9 @@ package dev.rondo.etcd.balancer.health;
 import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
- * Whether a member responds. {@link SilenceRules} has the transitions.
+ * Whether a member is responding. {@link SilenceRules} implements the transitions. The labels in
+ * the diagram are the thresholds in {@link Limits}. Both {@code probeWait()} and {@code
+ * disconnect()} count from the probe, and a suspect member has the verdict {@code SILENT}.
  *
  * <pre>
  *        quiet()         probeWait()             disconnect()
@@ -13,36 +15,48 @@ import dev.rondo.etcd.balancer.limits.Limits;
  * </pre>
  */
 sealed interface Liveness {
-  /** Returns the time since the probe; 0 if none waits. */
+  /**
+   * Returns how long the status probe has been unanswered, or 0 if the member is not being probed.
+   */
   default long waited() {
     return 0;
   }
 
-  /** See {@link Probed}. */
+  /**
+   * Returns the silence that counts against the member (see {@link Probed}), or 0 if the member is
+   * not being probed.
+   */
   default long silentFor() {
     return 0;
   }
 
   /**
-   * Returns whether the member has not responded to a probe in the usual time, while another one
-   * has.
+   * Returns whether the member's status probe is overdue although another member has responded. The
+   * member then has the verdict {@code SILENT}.
    */
   default boolean isSuspect(Limits limits) {
     return false;
   }
 
-  /** No probe waits. A response has been due for this time. */
+  /**
+   * The normal state, in which no status probe is outstanding.
+   *
+   * @param time how long the member has owed a response without sending any data
+   */
   record Quiet(long time) implements Liveness {}
 
   /**
-   * No data has arrived since a probe.
+   * The member has been sent a status probe, and no data has arrived since.
    *
-   * @param allowance the time for the uploads ahead of the probe
-   * @param isNeeded false while nothing waits there, and it was probed only to be compared with
-   *     another member
-   * @param silentFor as {@code waited}, but it runs only while the member is needed, and each
-   *     health check sets it back
-   * @param stalled the part of the wait in which the event loop did not keep up
+   * @param waited the time since the probe was sent
+   * @param allowance the extra time for large requests that were sent before the probe
+   * @param isNeeded false as long as no call has been waiting for this member, and it was probed
+   *     only for comparison with another member
+   * @param silentFor the silence that counts against the member. Unlike {@code waited}, it advances
+   *     only while {@code isNeeded} is true, and each answered health check resets it to a negative
+   *     value
+   * @param stalled the part of {@code waited} in which the connection's event loop was blocked or
+   *     overloaded
    */
   record Probed(
       long waited,
@@ -66,8 +80,10 @@ sealed interface Liveness {
     }
 
     /**
-     * Returns for how long only this member is silent. If a stall of all members ends, one of them
-     * is first, and the others need their time after that.
+     * Returns how long this member has been silent while other members were responding. After a
+     * stall of all members, one member responds first, and the others need time to follow. Silence
+     * from before that first response therefore counts only up to {@link Limits#PROMPT}. If no
+     * other member has responded yet, returns {@code silentFor}.
      */
     long aloneFor() {
       return elsewhere.isHeard()
@@ -77,12 +93,14 @@ sealed interface Liveness {
   }
 
   /**
-   * What other connections have shown since the probe.
+   * What the other members have shown since this member was probed.
    *
-   * @param heardFor the time since the first has responded, which proves that this machine works;
-   *     -1 before
-   * @param isComparable whether one has responded when this member could have done so too
-   * @param quorumFor the time since one has shown a quorum; -1 before
+   * @param heardFor the time since another member first responded, which proves that the client's
+   *     machine and network work, or -1 if none has responded
+   * @param isComparable whether another member has responded at a time when this member could have
+   *     responded too, because its connection was open and the network was not saturated
+   * @param quorumFor the time since another member showed that the cluster has a quorum, or -1 if
+   *     none has
    */
   record Elsewhere(long heardFor, boolean isComparable, long quorumFor) {
     boolean isHeard() {

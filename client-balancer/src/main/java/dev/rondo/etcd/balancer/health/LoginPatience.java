@@ -10,18 +10,22 @@ import dev.rondo.etcd.balancer.limits.Limits.LoginLimits;
 import java.util.List;
 
 /**
- * How long a login may wait.
+ * Decides when a waiting login (authentication request) causes probes, and when it fails over.
  *
- * <p>A login costs its member a password hash, and takes seconds when a fleet starts. So it gets
- * more time than other calls, and the steps come in the order of their price: a status probe, a
- * quorum probe, and only then a second hash at another member.
+ * <p>A login costs its member a slow password hash, and can take seconds when a fleet of clients
+ * starts. It therefore gets more time than other calls, and the client takes the cheapest step
+ * first: a status probe, then a quorum probe, and only then a second login at another member. With
+ * the default settings, a frozen member is probed after 300 ms, and the login fails over after 1.8
+ * s, or after 4.3 s if the members seem busy.
  */
 final class LoginPatience {
   private LoginPatience() {}
 
   /**
-   * Returns the time until a login counts as a waiting call, for which its member is probed. Each
-   * sign of life puts that off by as long as the login had waited.
+   * Returns the time until the login counts as a waiting call, so that its member is probed if it
+   * sends no data. That first happens after {@link LoginLimits#FIRST_PROBE}. Any later data from
+   * the member postpones the next probe by the time that the login had waited until then, and by at
+   * least {@link LoginLimits#PROBE_PAUSE}.
    */
   static long untilProbe(Assessment member, WaitingRequest login) {
     long heardAfter = member.life.heardAt() - login.startedAt();
@@ -33,8 +37,10 @@ final class LoginPatience {
   }
 
   /**
-   * Returns whether the member should be asked for its quorum: without a token, nothing else shows
-   * that it is cut off. One that is slow in everything is only busy with other logins.
+   * Returns whether a waiting login justifies a quorum probe. While the client has no token,
+   * nothing else would reveal that the member is partitioned from the cluster. The member must have
+   * answered a status probe promptly, because a member that is slow at everything is just busy with
+   * other logins.
    */
   static boolean doubtsQuorum(Assessment member, WaitingRequest login) {
     return member.connection.isVoter()
@@ -43,8 +49,10 @@ final class LoginPatience {
   }
 
   /**
-   * A balancer of requests is never quiet while a login is late, because it gets quorum probes. But
-   * their refusals have no term, and so hide an election.
+   * Returns whether to send a status probe to learn the Raft term, because a login is overdue
+   * behind an L7 load balancer. Such a connection gets quorum probes, so it is never silent and
+   * would get no status probe otherwise. But etcd rejects those quorum probes for lack of a token,
+   * and the rejections contain no term, so the client would not notice an election.
    */
   static boolean needsTerm(Assessment member) {
     return member.connection.isBalancer()
@@ -52,7 +60,7 @@ final class LoginPatience {
         && member.connection.has(Purpose.LOGIN, login -> login.age() >= LoginLimits.OVERDUE_TIME);
   }
 
-  /** Returns whether a login should leave its member. */
+  /** Returns whether a login should fail over to another member. */
   static boolean isOver(Assessment member, WaitingRequest login) {
     return isAtSilentMember(member, login) || isStranded(member, login);
   }
@@ -77,9 +85,9 @@ final class LoginPatience {
   }
 
   /**
-   * A login leaves a member that responds promptly, but has no quorum. It does so only once,
-   * because etcd goes on hashing the password, and a member that is busy with that may look the
-   * same.
+   * Returns whether a login is waiting at a member that answers status probes promptly but has no
+   * quorum. A login fails over for this reason at most once, because etcd keeps hashing the
+   * abandoned password, and a healthy member that is busy hashing can look the same.
    */
   private static boolean isStranded(Assessment member, WaitingRequest login) {
     return login.moves() == 0

@@ -5,22 +5,29 @@ import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
- * All that is known about one member at one tick. A name that ends in "At" is a reading of the
- * scheduler's clock. Other times are counted in ticks, so they leave out those in which this
+ * Everything that the {@link Judge} knows about one member at one tick.
+ *
+ * <p>All times are in nanoseconds. A name that ends in "At" is a timestamp from the scheduler's
+ * clock. Waiting times are measured by counting ticks, so they exclude periods in which this
  * process did not run.
+ *
+ * @param former the member's ruling from the previous tick
  */
 record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruling former) {
 
-  /** The latest health check. An answer is reported for one tick. */
+  /** The state of the latest gRPC health check. An answer is reported for one tick only. */
   enum HealthReply {
     NOT_ASKED,
     AWAITED,
     SERVING,
-    /** The member sends clients away, as it may while it defragments. */
+    /** The member asks clients to go elsewhere, which it may do while it is defragmenting. */
     NOT_SERVING
   }
 
-  /** What the member owes, although no call waits for it. */
+  /**
+   * A response that the client expects from the member although no call is waiting for it, such as
+   * the response to a message on a stream or to a probe of an idle connection.
+   */
   enum Owed {
     NOTHING,
     RESPONSE,
@@ -28,15 +35,16 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
   }
 
   /**
-   * Whether the member responds at all.
+   * The evidence about whether the member responds at all.
    *
-   * @param isHeard whether data has arrived since the last tick
-   * @param hasNewLeader whether another term has got a leader since the last tick
-   * @param allowance the time within which all uploads so far should arrive
-   * @param roundTrip the shortest so far
-   * @param responseTime of the latest probe, or of a quicker response since
-   * @param probedAt when a probe was last answered
-   * @param busyAt the same for one that was not prompt
+   * @param isHeard whether data has arrived since the previous tick
+   * @param hasNewLeader whether the client has learned of a leader in a new Raft term since the
+   *     previous tick
+   * @param allowance the time within which all pending uploads should reach the member
+   * @param roundTrip the member's shortest response time so far
+   * @param responseTime the duration of the latest status probe, or of a faster request since
+   * @param probedAt when the member last answered a status probe
+   * @param busyAt when the member last answered a status probe so slowly that it counted as busy
    */
   record Life(
       boolean isHeard,
@@ -50,29 +58,40 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
       long probedAt,
       long busyAt) {
 
-    /** Returns the response time, unless it is too old, or a probe has waited longer by now. */
+    /**
+     * Estimates the member's current response time. This is the latest measurement, unless that has
+     * expired, or the time for which a status probe has been unanswered if that is longer.
+     */
     long presentTime(long now, Ruling latest) {
       long answeredIn = now - probedAt < Limits.MAX_EVIDENCE_AGE ? responseTime : 0;
       return Math.max(answeredIn, latest.liveness().waited() - TICK);
     }
 
-    /** Returns whether a probe was answered after this time, and the member has no queue. */
+    /**
+     * Returns whether the member has answered a status probe since {@code time}, and responds so
+     * quickly that it cannot have a queue of requests.
+     */
     boolean isPromptSince(long time) {
       return probedAt - time >= 0 && responseTime < Limits.BUSY_RESPONSE_TIME;
     }
   }
 
   /**
-   * Whether the member has a quorum, and is current.
+   * The evidence about whether the member has a quorum and is up to date.
    *
-   * @param currentAt the member has all that was committed before this time
-   * @param awaitedAt the start of the oldest probe that no later confirmation has made up for
-   * @param awaitedFor the time since then; -1 if no probe is awaited
-   * @param took how long a confirmation takes at present
-   * @param sinceConfirmed the time since a call or a probe has shown a quorum
-   * @param sinceSettled the same, but a refusal counts too
-   * @param isLeaderless whether it has lately said that it sees no leader, and not shown one since
-   * @param mayRenewWhenDeposed whether its version may confirm renewals without a quorum
+   * @param currentAt the member is known to have applied everything that was committed before this
+   *     time
+   * @param awaitedAt the start of the oldest quorum probe that is still awaited. A probe is awaited
+   *     until it, or a request that started later, confirms that the member is up to date
+   * @param awaitedFor the time since {@code awaitedAt}, or -1 if no probe is awaited
+   * @param took how long the member currently takes to answer a quorum probe
+   * @param sinceConfirmed the time since a call or a probe last confirmed a quorum
+   * @param sinceSettled the time since a quorum was last confirmed or a quorum probe was last
+   *     rejected
+   * @param isLeaderless whether the member has recently reported that it has no leader, and has not
+   *     shown a leader since
+   * @param mayRenewWhenDeposed whether the member's etcd version may confirm lease renewals without
+   *     a quorum
    */
   record Quorum(
       long currentAt,
@@ -95,8 +114,8 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
   }
 
   /**
-   * The latest quorum probe. While it is in flight, the end and the refusal are those of the one
-   * before.
+   * The latest quorum probe. While that probe is in flight, {@code endedAt} and {@code wasRefused}
+   * describe the previous probe.
    */
   record LatestProbe(long startedAt, boolean isInFlight, long endedAt, boolean wasRefused) {}
 }

@@ -13,11 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The member of one connection, as other packages see it. They report evidence, mostly to {@link
- * #signs} and {@link #confirmations}, and read what the {@link Judge} has made of it.
+ * The health of the member behind one connection. This is the entry point for other packages: they
+ * report evidence, mostly through {@link #signs} and {@link #confirmations}, and read the verdict
+ * and the actions that the {@link Judge} has derived from it.
  *
- * <p>Calls report their evidence, and routing reads the verdict, on any thread. The rest runs in
- * gRPC's synchronization context.
+ * <p>Calls may report evidence, and routing may read the verdict, on any thread. Everything else
+ * runs in gRPC's synchronization context.
  */
 public final class MemberHealth {
   private final ClusterHealth cluster;
@@ -30,11 +31,11 @@ public final class MemberHealth {
   private volatile boolean isCorrupt;
   private boolean isProxy;
   private volatile String version = "";
-  private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by the ruling
+  private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // from the latest ruling
   private volatile Ruling ruling;
   private boolean isVerdictNew;
 
-  /** Creates the health of a member of which nothing is known. */
+  /** Creates the state for a new connection, whose member counts as healthy at first. */
   public MemberHealth(ClusterHealth cluster) {
     this.cluster = cluster;
     this.signs = new SignsOfLife(cluster.clock);
@@ -54,16 +55,21 @@ public final class MemberHealth {
     return confirmations;
   }
 
-  /** Returns the times of the channel's writes, or of its calls that may be retried. */
+  /**
+   * Returns the recent call durations across all members: of writes if {@code areWrites} is true,
+   * and otherwise of calls that are safe to retry.
+   */
   public RecentCalls calls(boolean areWrites) {
     return areWrites ? cluster.writes : cluster.reads;
   }
 
   /**
-   * Records that the connection leads to a balancer of requests, such as nginx. The verdict is then
-   * about the best of its members, because probes are repeated until one answers.
+   * Records that the connection leads to an L7 load balancer, such as nginx. The verdict then
+   * describes the healthiest member behind it, because each probe is repeated until some member
+   * answers.
    *
-   * @param isProxy whether it is etcd's gRPC proxy, which serves all streams from its own
+   * @param isProxy whether the load balancer is etcd's gRPC proxy, which serves all client streams
+   *     from its own streams to etcd
    */
   public void becomeBalancer(boolean isProxy) {
     this.isBalancer = true;
@@ -75,9 +81,11 @@ public final class MemberHealth {
   }
 
   /**
-   * Returns the verdict. The member is slow if it is slow on either path. A corrupt member counts
-   * as behind: its data is not that of the others, and a new verdict would break the exhaustive
-   * switches of applications.
+   * Returns the verdict that routing uses. If the {@link Judge} has found no fault, the member may
+   * still be corrupt, defragmenting, or slow on either read path.
+   *
+   * <p>A corrupt member gets the verdict {@code BEHIND}, because its data differs from the other
+   * members' data, and a new enum constant would break exhaustive switches in applications.
    */
   public MemberVerdict verdict() {
     MemberVerdict now = judged;
@@ -96,9 +104,10 @@ public final class MemberHealth {
   }
 
   /**
-   * Returns the verdict for operators. Routing soon tries a member again that has seen no leader,
-   * but that is no sign of its recovery. A defragmentation that this client has asked for is no
-   * fault.
+   * Returns the verdict to show to operators in logs and metrics. It differs from {@link #verdict}
+   * in two ways. A member that keeps reporting that it has no leader stays {@code NO_QUORUM}:
+   * routing soon tries such a member again, but that does not mean that it has recovered. And a
+   * defragmentation that this client has requested is not reported, because it is not a fault.
    */
   public MemberVerdict reportedVerdict() {
     MemberVerdict now = verdict();
@@ -112,7 +121,7 @@ public final class MemberHealth {
     };
   }
 
-  /** Returns the evidence for a verdict that this member has, for people. */
+  /** Returns a human-readable explanation of why this member has the given verdict. */
   public String reason(MemberVerdict verdict) {
     String noQuorum =
         confirmations.isLastWordLeaderless()
@@ -136,7 +145,10 @@ public final class MemberHealth {
     };
   }
 
-  /** Returns what to add to a reason, if more is known about why the member is silent. */
+  /**
+   * Returns a hint to append to the reason if a silent member still answers gRPC health checks, and
+   * otherwise an empty string.
+   */
   public String silenceHint() {
     return signs.isStoreBlocked()
         ? " (its process is running, but may be blocked on disk I/O)"
@@ -154,40 +166,49 @@ public final class MemberHealth {
     isVerdictNew |= judged != before;
   }
 
-  /** Returns whether the ruling has changed the verdict since the last call. */
+  /** Returns whether the judge's verdict has changed since the previous call of this method. */
   public boolean takeVerdictChange() {
     boolean was = isVerdictNew;
     isVerdictNew = false;
     return was;
   }
 
-  /** Returns whether the latest ruling asks for this action, or allows it. */
+  /** Returns whether the latest ruling requests or permits this action. */
   public boolean wants(WantedAction action) {
     return ruling.actions().contains(action);
   }
 
-  /** Returns the limits for this member at the latest tick. */
+  /** Returns this member's thresholds, as computed at the latest tick. */
   public Limits limits() {
     return ruling.limits();
   }
 
-  /** Returns whether a probe waits, and no data has arrived since. */
+  /** Returns whether the member has been sent a status probe, and no data has arrived since. */
   public boolean isProbed() {
     return ruling.liveness() instanceof Liveness.Probed;
   }
 
-  /** Returns whether the member has been silent for this long. */
+  /**
+   * Returns whether the member has been silent for at least {@code time} since it was probed. An
+   * answered health check restarts that time.
+   */
   public boolean isSilentFor(Duration time) {
     return Duration.ofNanos(ruling.liveness().silentFor()).compareTo(time) >= 0;
   }
 
-  /** Returns whether writes need no longer wait here. An election counts before the next tick. */
+  /**
+   * Returns whether the cluster is known to work without this silent member, so that writes should
+   * stop waiting for it. A new leader counts immediately, without waiting for the next tick.
+   */
   public boolean isBypassed() {
     return wants(WantedAction.GIVE_UP_WRITES)
         || (wants(WantedAction.GIVE_UP_CALLS) && signs.peek().hasNewLeader());
   }
 
-  /** Records that another term has a leader. A member that still sees none will say so again. */
+  /**
+   * Records that a leader has been elected in a new Raft term. This clears the member's report that
+   * it has no leader. If the member still has none, it will report that again.
+   */
   public void leaderElected() {
     signs.leaderElected();
     setLeaderless(false);
@@ -198,25 +219,31 @@ public final class MemberHealth {
     return latency(path).isSlow();
   }
 
-  /** Returns by how much the member is slow, on the path where that is most. */
+  /**
+   * Returns how much slower this member is than the fastest member, on the read path with the
+   * larger difference. Returns empty if the member is not slow.
+   */
   public Optional<Duration> slowBy() {
     return Stream.of(localLatency, quorumLatency)
         .flatMap(latency -> latency.slowBy().stream())
         .max(Comparator.naturalOrder());
   }
 
-  /** Records the start of a read that may be copied. */
+  /** Records the start of a read that may be hedged. */
   public void readStarted() {
     cluster.readObserver.readStarted();
   }
 
-  /** Records the success of such a read. */
+  /** Records the duration of a successful read that could have been hedged. */
   public void readCompleted(ReadPath path, long nanos) {
     latency(path).readCompleted(nanos);
     cluster.readObserver.readCompleted(path);
   }
 
-  /** Records a login. A slow one shows a fleet, for which other members may need as long again. */
+  /**
+   * Records the duration of a successful login. A slow login suggests that a fleet of clients is
+   * logging in, so all members get more time to respond for as long again as the login took.
+   */
   public void loggedIn(long took) {
     cluster.loggedIn(took);
   }
@@ -229,7 +256,10 @@ public final class MemberHealth {
     defragmentations.decrementAndGet();
   }
 
-  /** Returns whether a request of this client may keep the member from responding to others. */
+  /**
+   * Returns whether this client has a defragmentation in progress at the member, which may keep the
+   * member from answering other requests.
+   */
   public boolean isDefragmenting() {
     return defragmentations.get() > 0;
   }
@@ -243,19 +273,26 @@ public final class MemberHealth {
     this.isCorrupt = isCorrupt;
   }
 
-  /** Returns the member's version of etcd, to any thread; empty until it has reported one. */
+  /**
+   * Returns the member's etcd version, or an empty string until the member has reported it. May be
+   * called on any thread.
+   */
   public String version() {
     return version;
   }
 
-  /** Records the version, and whether that may confirm renewals after it was deposed. */
+  /**
+   * Records the member's etcd version, and whether a deposed leader of that version may keep
+   * confirming lease renewals.
+   */
   public void setVersion(String reported, boolean mayRenewWhenDeposed) {
     confirmations.setMayRenewWhenDeposed(mayRenewWhenDeposed);
     version = reported;
   }
 
   /**
-   * Records whether the member sees no leader. That takes effect at once: writes may wait for it.
+   * Records whether the member reports that it has no leader. The verdict is updated immediately
+   * instead of at the next tick, because it decides whether writes are held back.
    */
   public void setLeaderless(boolean isLeaderless) {
     confirmations.setLeaderless(isLeaderless);
@@ -265,7 +302,10 @@ public final class MemberHealth {
     }
   }
 
-  /** Returns whether the member has lately said that it sees no leader, and not shown one since. */
+  /**
+   * Returns whether the member has recently reported that it has no leader, and has not shown a
+   * leader since.
+   */
   public boolean isLeaderless() {
     return confirmations.isLeaderless();
   }
@@ -278,45 +318,66 @@ public final class MemberHealth {
     return confirmations.isLastWordLeaderless();
   }
 
-  /** Returns whether the connection leads to a balancer of requests. */
+  /** Returns whether the connection leads to an L7 load balancer. */
   public boolean isBalancer() {
     return isBalancer;
   }
 
-  /** Returns whether it leads to one that may give a new stream to another member. */
+  /**
+   * Returns whether the connection leads to an L7 load balancer that may route a new stream to a
+   * different member. etcd's gRPC proxy does not do that.
+   */
   public boolean balancesStreams() {
     return isBalancer && !isProxy;
   }
 
-  /** Returns whether probes have just shown that some members behind it fail while others work. */
+  /**
+   * Returns whether recent probes have shown that some members behind the L7 load balancer are
+   * faulty while others work.
+   */
   public boolean hasFaultyMember() {
     return confirmations.hasFaultyMember();
   }
 
-  /** Returns whether the member is known to have all that was committed before this time. */
+  /**
+   * Returns whether the member is known to have applied everything that was committed before {@code
+   * time}.
+   */
   public boolean isCurrentAt(long time) {
     return confirmations.isCurrentAt(time);
   }
 
   /**
-   * Returns the latest time at which the member is known to have been current, as it was known a
-   * moment ago. A confirmation may overtake the events that it covers, and those may never arrive.
+   * Returns the latest time at which the member is known to have been up to date, or empty if there
+   * has been no confirmation yet. The result deliberately trails by one to two ticks. A
+   * confirmation can overtake the watch events that it covers, and if the connection then fails,
+   * those events never arrive.
    */
   public OptionalLong currentAt() {
     return confirmations.settledAt(/* needsRevision= */ false);
   }
 
-  /** As {@link #currentAt}, but empty if that confirmation has shown no revision. */
+  /**
+   * Returns the same time as {@link #currentAt}, or empty if the confirmation for that time may
+   * have contained no revision.
+   */
   public OptionalLong revisionShownAt() {
     return confirmations.settledAt(/* needsRevision= */ true);
   }
 
-  /** Returns from when a renewal counts that was sent at this time, and has just been answered. */
+  /**
+   * Returns the time from which the TTL may safely be counted for a lease renewal that was sent at
+   * {@code sentAt} and has just been confirmed. The result is earlier than {@code sentAt} if the
+   * member may be a deposed leader.
+   */
   public long renewalCountsFrom(long sentAt) {
     return confirmations.renewalCountsFrom(sentAt);
   }
 
-  /** Returns how long the member may take for a probe at present; 0 if that is not known. */
+  /**
+   * Estimates how long the member would currently take to answer a probe. Returns 0 if that is
+   * unknown.
+   */
   public long responseTime() {
     return Math.max(signs.peek().presentTime(clock().nanoTime(), ruling), cluster.hashingTime());
   }

@@ -7,9 +7,12 @@ import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The evidence that the cluster has lost one attempt at a write. It counts as lost once two quorum
- * probes through its member have overtaken it, with a pause between them. One probe proves little:
- * after an election or a stall, the probe and the write are answered in any order.
+ * Detects that the cluster has lost one attempt of a write. A follower forwards writes to the
+ * leader, and if a forwarded write is dropped, etcd responds only after its own timeout of 7 s.
+ *
+ * <p>An overdue write counts as lost once two later quorum probes through the same member have been
+ * answered, with a delay between them. One probe would prove little, because after an election or a
+ * stall, the probe and the write may be answered in either order.
  *
  * <p>Used in gRPC's synchronization context, except for {@link #isLost}.
  */
@@ -17,8 +20,9 @@ public final class PendingWrite {
   private final int level;
   private boolean mayBeLost;
   private long untilProbe;
-  private @Nullable Long probeDueAt; // earlier probes do not count; null until one is due
-  private int electedTick = -1; // when a later term first had a leader; -1 before
+  // Only probes that start after this time count. Null while no probe is due.
+  private @Nullable Long probeDueAt;
+  private int electedTick = -1; // the tick at which a new leader was first seen, or -1
   private boolean wasOvertaken;
   private volatile boolean isLost;
 
@@ -28,30 +32,31 @@ public final class PendingWrite {
   }
 
   /**
-   * Returns the state of an attempt whose retry is harmless.
+   * Creates the state for an attempt that is harmless to retry. It can count as lost even without
+   * an election.
    *
-   * @param losses how many attempts of the call were taken for lost
+   * @param losses how many earlier attempts of the same call were considered lost
    */
   public static PendingWrite lostAtAnyTime(int losses) {
     return new PendingWrite(losses, true);
   }
 
   /**
-   * Returns the state of an attempt whose end may leave the outcome unknown. It gets more time, and
-   * counts as lost only if the leader changes.
+   * Creates the state for an attempt that is costly to give up, for example because its outcome
+   * would be unknown. It gets four times as long, and can count as lost only if the leader changes.
    *
-   * @param losses how many attempts of the call were taken for lost
+   * @param losses how many earlier attempts of the same call were considered lost
    */
   public static PendingWrite lostWithLeaderOnly(int losses) {
     return new PendingWrite(losses + 1, false);
   }
 
-  /** Returns whether the attempt was taken for lost. Called on any thread. */
+  /** Returns whether the attempt is considered lost. May be called on any thread. */
   public boolean isLost() {
     return isLost;
   }
 
-  /** Records a later term, and whether that has a leader. */
+  /** Records that a new Raft term has begun, and whether that term already has a leader. */
   public void leaderChanged(boolean hasLeader, TickClock clock) {
     mayBeLost = true;
     if (hasLeader && electedTick < 0) {
@@ -60,22 +65,29 @@ public final class PendingWrite {
   }
 
   /**
-   * Records whether a login has met an election. Probes also overtake one that waits for its hash,
-   * but a member with such a queue is not prompt.
+   * Updates whether a login can count as lost. That requires an election since the login started
+   * ({@code hasMet}), and a member that answers status probes promptly. Quorum probes also overtake
+   * a login that is only queued for password hashing, but a member with such a queue does not
+   * answer promptly.
    */
   public void loginMetElection(boolean hasMet, MemberHealth member, long startedAt) {
     mayBeLost = hasMet && member.signs().peek().isPromptSince(startedAt);
   }
 
-  /** Returns whether the next leader has had its time to commit the write. */
+  /**
+   * Returns whether a new leader has been in office for an election timeout, which is enough time
+   * to commit the write if that leader has it.
+   */
   public boolean hasOutlastedElection(TickClock clock) {
     return electedTick >= 0 && clock.since(electedTick) >= Limits.ELECTION_TIMEOUT;
   }
 
   /**
-   * Counts a tick, and returns whether the witness should get a quorum probe.
+   * Advances the check by one tick, and returns whether {@code witness} should get a quorum probe.
    *
-   * @param waited the time since the write should have arrived
+   * @param waited the time since the write should have reached its member
+   * @param witness the member whose probes are compared with the write. This is the write's own
+   *     member, unless that member's connection accepts no more probes
    */
   public boolean tick(long waited, MemberHealth witness) {
     if (!mayBeLost || isLost || waited < witness.limits().lostWrite(level)) {

@@ -11,8 +11,29 @@ import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
 import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
- * Has a member confirm its quorum: when a write or a login is overdue there, and at intervals while
- * streams rely on it.
+ * Decides when a member has to prove that it is in contact with a quorum. The proof is a quorum
+ * probe, which is a linearizable read. These rules send one for two reasons, and never cause a
+ * disconnect. All times are for the default settings.
+ *
+ * <p><b>An overdue write or login.</b> A leader that is partitioned from the cluster still accepts
+ * writes, but cannot commit them. Counting from when the write was sent:
+ *
+ * <ol>
+ *   <li>At 250 ms ({@link Limits#overdueWrite}), the client sends the member a quorum probe, unless
+ *       another call has shown a quorum there in the meantime, or no other member is connected.
+ *   <li>At 350 ms, the probe has been unanswered for {@link Limits#probeWait}, and the member gets
+ *       the verdict {@code NO_QUORUM}. If it is the leader, the client holds new writes back.
+ *   <li>The suspicion ends when the member confirms a quorum or rejects the probe.
+ * </ol>
+ *
+ * <p>A member that itself reports that it has no leader gets {@code NO_QUORUM} immediately, without
+ * these steps. {@link LoginPatience} says when a login is overdue.
+ *
+ * <p><b>The watch heartbeat.</b> A watch on keys that do not change looks the same as a watch at a
+ * member that has stopped applying changes. The member that serves the watches therefore gets a
+ * quorum probe about once a second, unless other calls have shown that it is up to date. If a
+ * heartbeat is unanswered for 2 s ({@link Limits#STALE_AFTER}), the member gets the verdict {@code
+ * STALE}. If other members are healthy, {@link LagRules} finds the fault much sooner.
  */
 final class QuorumRules {
   private QuorumRules() {}
@@ -23,8 +44,9 @@ final class QuorumRules {
   }
 
   /**
-   * A leader may have lost its quorum unawares. A refusal ends the doubt too: the member will
-   * refuse writes.
+   * Starts, continues or ends the suspicion that the member has lost its quorum, which a leader may
+   * not have noticed itself. A confirmed quorum ends the suspicion. So does a rejected probe,
+   * because the member will then reject writes too instead of leaving them unanswered.
    */
   private static void doubt(Assessment member) {
     long before = member.former.doubtedFor();
@@ -37,7 +59,11 @@ final class QuorumRules {
     member.wantIf(PROBE_QUORUM, canAnswer && member.doubtedFor >= 0);
   }
 
-  /** A leader that is only busy confirms its quorum with each write. */
+  /**
+   * Returns whether a write or login has waited long enough to justify a quorum probe. A write
+   * counts only if the member has not confirmed a quorum for just as long. This spares a leader
+   * that is merely busy, because each write that it completes confirms its quorum.
+   */
   private static boolean isOverdue(Assessment member, WaitingRequest request) {
     return switch (request.purpose()) {
       case PLAIN_WRITE, REPEATABLE_WRITE ->
@@ -48,6 +74,7 @@ final class QuorumRules {
     };
   }
 
+  /** Schedules the watch heartbeat, and marks the member's streams as stale if it is overdue. */
   private static void beat(Assessment member, long heartbeat) {
     Quorum quorum = member.quorum;
     if (!member.connection.has(request -> needsHeartbeat(member, request))) {
@@ -70,8 +97,8 @@ final class QuorumRules {
   }
 
   /**
-   * Returns the time until the next heartbeat, which calls put off; {@link Long#MAX_VALUE} if none
-   * is needed.
+   * Returns the time until the next watch heartbeat is due, or {@link Long#MAX_VALUE} if no stream
+   * needs one. Each call that shows the member to be up to date postpones the heartbeat.
    */
   static long untilHeartbeat(Assessment member, long heartbeat) {
     long unconfirmed = member.now - member.quorum.currentAt();
@@ -84,7 +111,11 @@ final class QuorumRules {
     return left;
   }
 
-  /** A renewal that is answered shows all that its stream needs, unless etcd is old. */
+  /**
+   * Returns whether a stream needs heartbeats. Watch streams always do. An answered lease renewal
+   * is proof enough for a renewal stream, except on old etcd versions, where a deposed leader may
+   * keep confirming renewals.
+   */
   private static boolean needsHeartbeat(Assessment member, WaitingRequest request) {
     return request.purpose() == Purpose.WATCHES
         || (request.purpose() == Purpose.RENEWALS && member.quorum.mayRenewWhenDeposed());

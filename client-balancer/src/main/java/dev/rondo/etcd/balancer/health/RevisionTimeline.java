@@ -5,24 +5,30 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Which revision the cluster had at which time. Older marks lie further apart, so a few hundred
- * cover a year. Not safe for use by multiple threads.
+ * Records which revision the cluster had reached at which time, so that the client can tell how old
+ * a watch event is. Each entry is called a mark. Older marks are thinned out, so a few hundred
+ * marks cover a year. Not thread-safe.
  */
 final class RevisionTimeline {
-  /** A mark is dropped if that overstates no age by more than one part in so many. */
+  /**
+   * Limits the error caused by thinning. A mark is dropped only if no age is then overestimated by
+   * more than {@code 1 / PRECISION}.
+   */
   private static final int PRECISION = 8;
 
-  /** No change that was made before this time has a higher revision. */
+  /**
+   * States that every change made before {@code time} has a revision of at most {@code revision}.
+   */
   private record Mark(long time, long revision) {}
 
-  private final List<Mark> marks = new ArrayList<>(); // the newest first
+  private final List<Mark> marks = new ArrayList<>(); // newest first
 
-  /** Adds a mark, unless there is one for this time or a later one. */
+  /** Adds a mark, unless the newest mark has the same or a later time. */
   void add(long time, long revision) {
     if (!marks.isEmpty() && time - marks.get(0).time() <= 0) {
       return;
     }
-    marks.removeIf(mark -> mark.revision() > revision); // the store was restored
+    marks.removeIf(mark -> mark.revision() > revision); // etcd was restored from a backup
     marks.add(0, new Mark(time, revision));
     for (int i = marks.size() - 2; i > 0; i--) {
       long newer = marks.get(i - 1).time();
@@ -32,13 +38,18 @@ final class RevisionTimeline {
     }
   }
 
-  /** Returns the latest time at which this revision is known not to have existed. */
+  /**
+   * Returns the latest time at which the cluster is known not to have reached this revision yet, or
+   * empty if no such time is known.
+   */
   OptionalLong before(long revision) {
     int index = countWith(revision);
     return index < marks.size() ? OptionalLong.of(marks.get(index).time()) : OptionalLong.empty();
   }
 
-  /** Returns whether a mark for this time or an earlier one includes the revision. */
+  /**
+   * Returns whether the marks show that the cluster had reached {@code revision} by {@code time}.
+   */
   boolean hadReached(long revision, long time) {
     int count = countWith(revision);
     return count > 0 && time - marks.get(count - 1).time() >= 0;

@@ -8,20 +8,26 @@ import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.util.Set;
 
 /**
- * What the {@link Judge} has found for one member at one tick. The next tick starts from it.
+ * The {@link Judge}'s result for one member at one tick: the member's state, and the actions to
+ * take. It is also the starting point for the next tick.
  *
- * @param doubtedFor the time since a write or a login has put its quorum in doubt; -1 if none has
+ * @param doubtedFor the time since an overdue write or login raised the suspicion that the member
+ *     has lost its quorum, or -1 if there is no such suspicion
  */
 record Ruling(
     Liveness liveness, Lag lag, long doubtedFor, Set<WantedAction> actions, Limits limits) {
 
-  /** Returns the ruling on a member of which nothing is known. */
+  /** Returns the initial ruling for a new connection, whose member counts as healthy. */
   static Ruling first(LivenessSettings settings) {
     return new Ruling(
         new Liveness.Quiet(0), new Lag.Current(), -1, Set.of(), new Limits(settings, 0, 0, 0, 0));
   }
 
-  /** Returns the verdict, given what the member itself says. */
+  /**
+   * Returns the most severe verdict that applies.
+   *
+   * @param isLeaderless whether the member itself reports that it has no leader
+   */
   MemberVerdict verdict(boolean isLeaderless) {
     boolean lacksQuorum = isLeaderless || doubtedFor >= limits.probeWait();
     if (liveness.isSuspect(limits)) {

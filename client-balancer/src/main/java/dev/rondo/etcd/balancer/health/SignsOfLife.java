@@ -8,8 +8,9 @@ import dev.rondo.etcd.balancer.limits.ResponseTime;
 import dev.rondo.etcd.balancer.limits.Uploads;
 
 /**
- * Collects what shows that one member responds. Calls and probes report on any thread. Health
- * checks, elections and ticks are handled in gRPC's synchronization context.
+ * Collects the evidence that one member is responding, for {@link SilenceRules}. Calls and probes
+ * may report on any thread. Health checks, elections and ticks are handled in gRPC's
+ * synchronization context.
  */
 public final class SignsOfLife {
   private final TickClock clock;
@@ -37,7 +38,10 @@ public final class SignsOfLife {
     return uploads;
   }
 
-  /** Records that data has arrived. Called for every response, so it avoids volatile writes. */
+  /**
+   * Records that data has arrived from the member. This runs for every response, so it writes the
+   * volatile fields only if they change.
+   */
   public void dataReceived() {
     if (!isHeard) {
       isHeard = true;
@@ -47,19 +51,28 @@ public final class SignsOfLife {
     }
   }
 
-  /** Records a request that is no call in flight. A response is due until data arrives. */
+  /**
+   * Records that the member owes a response to something other than a call, such as a message on a
+   * stream. Any data from the member counts as that response.
+   */
   public void expectResponse() {
     owed = Owed.RESPONSE;
     clock.start();
   }
 
-  /** The same for a probe that the judge has not asked for. */
+  /**
+   * Records that the member has been sent a status probe that the {@link Judge} did not request.
+   * The judge then treats the member as probed, without waiting for {@link Limits#quiet}.
+   */
   public void expectProbeResponse() {
     owed = Owed.PROBE_RESPONSE;
     clock.start();
   }
 
-  /** Records a probe that the member has answered without its peers. */
+  /**
+   * Records the duration of a probe that the member could answer without contacting its peers, such
+   * as a status probe.
+   */
   public void probeAnswered(long took) {
     time.probeAnswered(took);
     probedAt = clock.nanoTime();
@@ -68,7 +81,7 @@ public final class SignsOfLife {
     }
   }
 
-  /** Records the time of any other response. */
+  /** Records the duration of any other answered request. */
   public void responded(long took) {
     time.responded(took);
   }
@@ -81,7 +94,10 @@ public final class SignsOfLife {
     healthReply = isServing ? HealthReply.SERVING : HealthReply.NOT_SERVING;
   }
 
-  /** Returns whether only health checks are answered, which do not wait for the store. */
+  /**
+   * Returns whether the member answers gRPC health checks but nothing else. Health checks do not
+   * access etcd's store, so the store is probably blocked.
+   */
   boolean isStoreBlocked() {
     return isStoreBlocked;
   }
@@ -90,7 +106,7 @@ public final class SignsOfLife {
     hasNewLeader = true;
   }
 
-  /** Returns the evidence, and begins the next tick. */
+  /** Returns the evidence for the current tick, and starts collecting for the next tick. */
   Life take() {
     Life life = peek();
     isStoreBlocked =
@@ -98,7 +114,7 @@ public final class SignsOfLife {
             && (isStoreBlocked
                 || healthReply == HealthReply.SERVING
                 || healthReply == HealthReply.NOT_SERVING);
-    if (life.isHeard()) { // an unconditional write could lose data that arrives just now
+    if (life.isHeard()) { // clearing it unconditionally could erase a concurrent report
       isHeard = false;
     }
     if (life.isHeard() || healthReply != HealthReply.AWAITED) {

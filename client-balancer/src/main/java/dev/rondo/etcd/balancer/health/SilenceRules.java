@@ -19,11 +19,66 @@ import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 
 /**
- * Finds members that do not respond. It probes those that are quiet while a response is due, and
- * compares them with the others.
+ * Detects members that have stopped responding although their TCP connection is still open, and
+ * decides when to disconnect from them.
  *
- * <p>etcd's response to a probe waits for its disk. So a member is disconnected early only if it
- * does not respond to health checks either.
+ * <h2>A frozen member</h2>
+ *
+ * <p>Suppose that a follower freezes, the client then sends it a call, and the other members are
+ * healthy. With the default settings on a local network, and counting from that call:
+ *
+ * <ol>
+ *   <li>At 100 ms ({@link Limits#quiet}), no data has arrived, so the client sends the follower a
+ *       status probe.
+ *   <li>At 150 ms, the client probes the other members too. Their responses prove that the client's
+ *       own machine and network are working.
+ *   <li>At 200 ms, the probe has been unanswered for {@link Limits#probeWait} and another member
+ *       has responded. The follower gets the verdict {@code SILENT}: it gets no new calls, and its
+ *       streams and retryable calls fail over. The client also sends it a gRPC health check.
+ *   <li>At 600 ms, the probe has been unanswered for {@link Limits#disconnect} (500 ms), and the
+ *       health check is unanswered too. The client disconnects.
+ * </ol>
+ *
+ * <p>The disconnect comes later than the failover because a mistake costs more. A read that fails
+ * over needlessly is only repeated, whereas a disconnect can make writes fail with an unknown
+ * outcome. Any data from the member, other than a health check response, resets these steps.
+ *
+ * <h2>When the disconnect comes later</h2>
+ *
+ * <p>In the following cases, the member may not be frozen. The client then waits until the probe
+ * has been unanswered for {@link Limits#loneDisconnect} (3 s), which is 3.1 s after the call:
+ *
+ * <ul>
+ *   <li>No other member responds, or no other member is connected. The fault may be on the client's
+ *       side, so the member does not get the verdict {@code SILENT} either.
+ *   <li>The member answers health checks with {@code SERVING}. etcd answers those from memory,
+ *       whereas a status probe has to wait for the disk, so the member is alive and probably has a
+ *       slow disk. It is still {@code SILENT} from 200 ms. (If it answers {@code NOT_SERVING} while
+ *       another member responds, the client disconnects immediately.)
+ *   <li>The network may be saturated by a large response or by the client's own overdue requests.
+ * </ul>
+ *
+ * <p>Time in which the connection's event loop was blocked also postpones the disconnect, up to the
+ * same 3 s. If large requests were sent before the probe, their estimated transfer time is added to
+ * all waits that follow the probe. The waits also grow with the round-trip time.
+ *
+ * <h2>What starts the check</h2>
+ *
+ * <p>The steps begin only when the member owes a response. An open watch does not count, because
+ * its keys may simply not change. If the member only serves watches, the steps begin when a watch
+ * heartbeat has been unanswered for 800 ms, and {@link LagRules} has usually moved the watches
+ * before then. An idle connection is probed once a minute. A member that this client is
+ * defragmenting is not expected to respond.
+ *
+ * <h2>Calls that outlast the disconnect</h2>
+ *
+ * <p>Calls that are impossible or costly to retry keep waiting on the abandoned connection. The
+ * client gives them up once the member has been silent for {@link Limits#probeTimeout} while
+ * another member responds. For a write, the cluster must also have shown that it works without the
+ * member, by electing a new leader or confirming a quorum. If the other members are healthy, these
+ * conditions are met at the time of the disconnect. As long as the member answers health checks,
+ * its silence does not count, and these calls keep waiting. ({@code CallMover} still gives up a
+ * write one election timeout after a new leader has been elected.)
  */
 final class SilenceRules {
   private SilenceRules() {}
@@ -35,7 +90,8 @@ final class SilenceRules {
       long time = isNeeded(member) ? quiet.time() + TICK : 0;
       boolean isProbed = time >= member.limits.quiet() || member.life.owed() == Owed.PROBE_RESPONSE;
       member.liveness = isProbed ? new Probed(/* isNeeded= */ true) : new Quiet(time);
-    } else if (member.liveness instanceof Probed before) { // even if the calls have moved elsewhere
+    } else if (member.liveness instanceof Probed before) {
+      // The check continues even if the calls that started it have failed over.
       Probed probed = tickLater(member, before);
       member.liveness = probed;
       act(member, probed);
@@ -45,11 +101,15 @@ final class SilenceRules {
         && member.connection.isFree()) {
       member.liveness = new Probed(/* isNeeded= */ false);
     }
-    // At each tick, because probes time out, and one must be there when the member continues.
+    // Ask for a probe at every tick. Probes time out, and one must be in flight when the member
+    // resumes. The prober ignores the request while a probe is in flight.
     member.wantIf(PROBE_STATUS, member.liveness instanceof Probed);
     member.wantIf(PROBE_STATUS, LoginPatience.needsTerm(member));
   }
 
+  /**
+   * Returns whether the client is waiting for a response that the member should be able to send.
+   */
   private static boolean isNeeded(Assessment member) {
     boolean isDue =
         member.life.owed() != Owed.NOTHING
@@ -58,7 +118,11 @@ final class SilenceRules {
     return isDue && !member.connection.has(Purpose.DEFRAGMENTATION);
   }
 
-  /** Returns the time until the member owes a response to a request. */
+  /**
+   * Returns the time until the member owes a response to this request, so that silence counts
+   * against it. That is immediately for most calls, later for a login, and never for an open
+   * stream.
+   */
   static long untilDue(Assessment member, WaitingRequest request) {
     return switch (request.purpose()) {
       case WATCHES, RENEWALS -> Long.MAX_VALUE;
@@ -68,9 +132,12 @@ final class SilenceRules {
   }
 
   /**
-   * The others are probed after one tick. While the probe waits behind uploads, they are asked
-   * again and again for a new leader. A member that is only compared asks for nothing, or the
-   * probes of slow members would keep causing each other.
+   * Returns whether the other members should be probed now, for comparison with this silent member.
+   * They are probed one tick after this member. While this member's probe may be queued behind the
+   * client's own requests, they are probed repeatedly, in order to detect a new leader.
+   *
+   * <p>A member that was itself probed only for comparison triggers no probes. Otherwise slow
+   * members would keep triggering probes of each other.
    */
   private static boolean needsComparison(Assessment member) {
     return member.former.liveness() instanceof Probed probed
@@ -81,6 +148,10 @@ final class SilenceRules {
                 && (probed.allowance() > 0 || isLineCrowded(member))));
   }
 
+  /**
+   * Advances the state of a silent member by one tick. An answered health check resets {@code
+   * silentFor} to minus one probe timeout, and a new leader cancels the extra time for uploads.
+   */
   private static Probed tickLater(Assessment member, Probed before) {
     long allowance = before.waited() == 0 ? member.life.allowance() : before.allowance();
     boolean isNeeded = before.isNeeded() || isNeeded(member);
@@ -99,8 +170,9 @@ final class SilenceRules {
   }
 
   /**
-   * If a large response fills a network that all members share, quiet ones may only be waiting for
-   * it.
+   * Updates what the other members have shown since this member was probed. Their responses do not
+   * count against this member while a large response is arriving on any connection. That response
+   * may saturate a shared network, so this member's answer may just be queued behind it.
    */
   private static Elsewhere elsewhere(Assessment member, Probed probed) {
     Elsewhere before = probed.elsewhere();
@@ -120,40 +192,57 @@ final class SilenceRules {
         member.life.hasNewLeader() ? Limits.HEAD_START : timeSince(hasQuorum, before.quorumFor()));
   }
 
-  /** Returns the time since something first happened; -1 before that. */
+  /**
+   * Advances a timer that starts at the first tick in which {@code happensNow} is true. Its value
+   * is -1 until then.
+   */
   private static long timeSince(boolean happensNow, long atLastTick) {
     return atLastTick >= 0 ? atLastTick + TICK : happensNow ? 0 : -1;
   }
 
+  /** Chooses the actions for a member whose status probe is still unanswered. */
   private static void act(Assessment member, Probed probed) {
     Limits limits = member.limits;
     Elsewhere elsewhere = probed.elsewhere();
     member.wantIf(CHECK_HEALTH, isHealthCheckDue(member, probed));
     member.wantIf(DISCONNECT, isUnresponsive(member, probed));
 
-    // Another event loop is somewhere else to go too, if that of this connection no longer runs.
+    // If this connection's event loop has stopped, give up its calls even if no other member
+    // responds. A new connection can run on another event loop.
     boolean hasLoopStopped = member.connection.stalledFor() >= limits.loneDisconnect();
     if (hasLoopStopped || (elsewhere.isHeard() && probed.aloneFor() >= limits.probeTimeout())) {
       member.want(GIVE_UP_CALLS);
       member.wantIf(GIVE_UP_WRITES, hasLoopStopped || elsewhere.quorumFor() >= Limits.HEAD_START);
     }
+    // The member may be a leader that is only paused. Before a write to it is given up, check
+    // whether the other members have a quorum without it.
     if (probed.isOverdue(limits)
         && elsewhere.isHeard()
         && elsewhere.quorumFor() < 0
-        && member.connection.has(Purpose.PLAIN_WRITE)) { // it may be a leader that only pauses
+        && member.connection.has(Purpose.PLAIN_WRITE)) {
       member.others.forEach(other -> other.wantIf(PROBE_QUORUM, !other.quorum.isLeaderless()));
     }
   }
 
-  /** That is so after a quarter of the time for which the member may be silent. */
+  /**
+   * Returns whether to send a gRPC health check, which tells a slow disk from a frozen process. It
+   * is due after a quarter of the time until the disconnect, so that the answer can arrive before
+   * then. With the default settings, that is 100 ms after the status probe, or 750 ms if no other
+   * member responds.
+   */
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED
         && member.connection.isOpen()
-        && !member.connection.isBalancer() // it would reach any member
+        && !member.connection.isBalancer() // an L7 load balancer could route it to any member
         && probed.aloneFor() >= Math.max(TICK, Limits.wholeTicks(member.limits.probeTimeout() / 4))
         && (probed.elsewhere().isHeard() || probed.waited() >= member.limits.loneDisconnect() / 4);
   }
 
+  /**
+   * Returns whether to disconnect. That always happens after {@link Limits#loneDisconnect}. If
+   * another member has responded, it happens after the shorter {@link Limits#disconnect}, or as
+   * soon as this member answers a health check with {@code NOT_SERVING}.
+   */
   private static boolean isUnresponsive(Assessment member, Probed probed) {
     boolean isLateAlone =
         probed.aloneFor() >= member.limits.disconnect() + probed.stalled() + probed.allowance()
@@ -164,9 +253,9 @@ final class SilenceRules {
   }
 
   /**
-   * Returns whether the client's own late requests may fill the line, whose queue then delays or
-   * drops packets. The large ones to the quiet member itself do not count, because they have their
-   * allowance.
+   * Returns whether the client's own overdue requests may be saturating the network, so that a full
+   * queue delays or drops the probe. Large requests to the silent member itself are not counted,
+   * because the probe already gets extra time for them.
    */
   private static boolean isLineCrowded(Assessment quiet) {
     long bytes =

@@ -4,35 +4,44 @@ import dev.rondo.etcd.balancer.limits.Limits;
 import java.util.OptionalLong;
 
 /**
- * When the watches of one stream had received all changes. A heartbeat overtakes events that wait
- * for the bandwidth, so what counts depends on the stream:
+ * Tracks how up to date the watches of one stream are, as the latest time up to which they have
+ * received all changes. The watch heartbeat proves that the member is up to date, but its response
+ * can overtake events that are still queued. The result therefore depends on the stream's state:
  *
  * <ul>
- *   <li>If it is quiet, it is as current as its member.
- *   <li>If it is busy, it is as current as its latest events.
- *   <li>If those are late, it has a backlog, in which etcd serves watches in any order. Each is
- *       then only as current as its own events.
+ *   <li>A quiet stream, which has received no events recently, is as up to date as its member.
+ *   <li>A busy stream is only as up to date as its latest events.
+ *   <li>A stream whose events arrive late has a backlog. etcd then serves its watches in any order,
+ *       so each watch is only as up to date as its own events.
  * </ul>
  *
- * <p>Safe for use by many threads.
+ * <p>Thread-safe.
  */
 public final class StreamFreshness {
   // Guarded by this.
   private final RevisionTimeline timeline = new RevisionTimeline();
-  private OptionalLong currentAt = OptionalLong.empty(); // of all watches
+  private OptionalLong currentAt = OptionalLong.empty(); // applies to all watches
   private OptionalLong busyUntil = OptionalLong.empty();
   private OptionalLong backlogUntil = OptionalLong.empty();
   private OptionalLong revisionWantedFor = OptionalLong.empty();
-  private OptionalLong waitUntil = OptionalLong.empty(); // since currentAt last advanced
-  private long latestEvents; // the revision at which they became due
+  // Set by beginWait, and cleared when currentAt advances.
+  private OptionalLong waitUntil = OptionalLong.empty();
+  private long latestEvents; // the revision at which the latest events became due
   private boolean isPaused;
 
-  /** Records that no change before this time has a higher revision. */
+  /**
+   * Records that every change made before {@code time} has a revision of at most {@code revision}.
+   */
   public synchronized void revisionShown(long time, long revision) {
     timeline.add(time, revision);
   }
 
-  /** Records a message with events that became due at this revision; 0 if that is unknown. */
+  /**
+   * Records the arrival of a message with events.
+   *
+   * @param revision the revision at which etcd could first have sent these events, or 0 if that is
+   *     unknown
+   */
   public synchronized void eventsReceived(long revision, long now) {
     busyUntil = OptionalLong.of(now + Limits.QUIET_STREAM);
     if (revision == 0) {
@@ -41,23 +50,27 @@ public final class StreamFreshness {
     latestEvents = revision;
     OptionalLong before = timeline.before(revision);
     if (isAfter(currentAt, before)) {
-      currentAt = before; // the stream only seemed quiet
+      currentAt = before; // the stream had seemed quiet, but these events were on their way
     }
     if (timeline.hadReached(revision, now - Limits.BACKLOG)) {
       backlogUntil = OptionalLong.of(now + Limits.BACKLOG_PAUSE);
     }
   }
 
-  /** Records that the client has stopped or resumed reading. A paused stream only seems quiet. */
+  /**
+   * Records that the client has stopped or resumed reading from the stream. A paused stream
+   * receives no events even if some are waiting, so it must not count as quiet.
+   */
   public synchronized void setPaused(boolean isPaused, long now) {
     this.isPaused = isPaused;
     stayBusyUntil(now + Limits.QUIET_STREAM);
   }
 
   /**
-   * Records that many bytes of responses are arriving. Events may wait behind them, so a
-   * confirmation counts a little later. After a stall they may wait for seconds, until the line is
-   * free or a later confirmation has come through it.
+   * Records that the network is busy with responses to calls. Events may be queued behind those
+   * responses, so a new confirmation that the member is up to date takes effect a little later.
+   * After a stall, events may be queued for seconds. The stream then counts as busy until the
+   * network is free again, or until a later confirmation has come through.
    */
   public synchronized void lineIsBusy(OptionalLong confirmedAt, long now) {
     if (!isAfter(confirmedAt, currentAt)) {
@@ -74,7 +87,10 @@ public final class StreamFreshness {
         && isAfter(OptionalLong.of(confirmedAt.getAsLong() - Limits.STALL), currentAt);
   }
 
-  /** Lets a confirmation wait for the events that it may have overtaken, unless one has already. */
+  /**
+   * Delays the effect of a confirmation, so that events which it may have overtaken can arrive
+   * first. Does nothing if such a delay has already begun since {@code currentAt} last advanced.
+   */
   private void beginWait(long until) {
     if (waitUntil.isEmpty()) {
       waitUntil = OptionalLong.of(until);
@@ -89,17 +105,17 @@ public final class StreamFreshness {
   }
 
   /**
-   * Counts a tick, and returns whether the stream is quiet.
+   * Updates the stream's state for one tick, and returns whether the stream is quiet.
    *
-   * @param confirmedAt when the member of the stream was last known to be current
-   * @param latest the highest revision in any response
+   * @param confirmedAt when the stream's member was last known to be up to date
+   * @param latest the highest revision that the client has seen in any response
    */
   public synchronized boolean tick(OptionalLong confirmedAt, long latest, long now) {
     if (isAfter(currentAt, confirmedAt)) {
-      currentAt = confirmedAt; // the connection has turned out to lead to a balancer
+      currentAt = confirmedAt; // the connection has turned out to lead to an L7 load balancer
     }
     if (currentAt.isPresent() && endsStall(confirmedAt)) {
-      beginWait(now + Limits.QUIET_STREAM); // the silence during the stall says nothing
+      beginWait(now + Limits.QUIET_STREAM); // a lack of events during a stall proves nothing
     }
     boolean isQuiet = !isPaused && isAfter(OptionalLong.of(now), busyUntil);
     OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
@@ -111,25 +127,39 @@ public final class StreamFreshness {
     return isQuiet;
   }
 
-  /** Returns true, once, if the stream needs the revision that a confirmation has not shown. */
+  /**
+   * Returns whether the caller should ask etcd for its revision, because the latest confirmation
+   * did not contain one. Returns true at most once for each confirmation.
+   */
   public synchronized boolean wantsRevision(OptionalLong confirmedAt) {
     boolean isNew = isAfter(confirmedAt, revisionWantedFor);
     revisionWantedFor = confirmedAt;
     return isNew && isAfter(confirmedAt, timeline.before(Long.MAX_VALUE));
   }
 
-  /** Returns the latest time at which this revision is known not to have existed. */
+  /**
+   * Returns the latest time at which the cluster is known not to have reached this revision yet, or
+   * empty if no such time is known.
+   */
   public synchronized OptionalLong timeBefore(long revision) {
     return timeline.before(revision);
   }
 
-  /** Returns when a watch that needs the revision {@code next} had all changes. */
+  /**
+   * Returns the latest time up to which a watch has received all changes, or empty if that is
+   * unknown.
+   *
+   * @param next the next revision that the watch needs
+   */
   public synchronized OptionalLong currentAt(long next) {
     OptionalLong own = timeline.before(next);
     return isAfter(own, currentAt) ? own : currentAt;
   }
 
-  /** An empty time is before all others. */
+  /**
+   * Returns whether {@code one} is later than {@code other}. An empty value counts as earlier than
+   * any time.
+   */
   private static boolean isAfter(OptionalLong one, OptionalLong other) {
     return one.isPresent() && (other.isEmpty() || one.getAsLong() - other.getAsLong() > 0);
   }

@@ -5,42 +5,44 @@ import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
- * How far one stream has come, compared with the other responses of its connection. Behind a
- * balancer of requests, a heartbeat says nothing about the member that serves the stream.
+ * Detects a stuck watch stream behind an L7 load balancer, by comparing the stream's revision with
+ * the highest revision in other responses. The watch heartbeat does not help there, because it may
+ * be routed to a different member than the stream.
  *
- * <p>Messages are recorded on any thread. The rest runs in gRPC's synchronization context.
+ * <p>Messages may be recorded on any thread. Everything else runs in gRPC's synchronization
+ * context.
  */
 public final class StreamProgress {
   private volatile long revision;
 
-  private long target; // the revision to reach
+  private long target; // the revision that the stream has to reach
   private long behindFor = -TICK; // negative until the next target is set
   private long stillFor;
   private long revisionAtLastTick;
 
-  /** Records the revision in the header of a message. Called one at a time. */
+  /** Records the revision in the header of a message. Must not be called concurrently. */
   public void received(long headerRevision) {
     if (headerRevision > revision) {
       revision = headerRevision;
     }
   }
 
-  /** Returns whether any message has had a revision. */
+  /** Returns whether the stream has received a message with a revision. */
   public boolean hasBegun() {
     return revision > 0;
   }
 
-  /** Returns the highest revision that the member of the stream has shown. */
+  /** Returns the highest revision that the stream's member has reported on this stream. */
   public long revision() {
     return revision;
   }
 
   /**
-   * Counts a tick.
+   * Updates the stream's state for one tick.
    *
-   * @param latest the highest revision in any response
-   * @param canAsk whether the server would answer a progress request. If not, the stream is never
-   *     behind
+   * @param latest the highest revision that the client has seen in any response
+   * @param canAsk whether the server would answer a progress request. If not, the stream never
+   *     counts as lagging
    */
   public void tick(long latest, boolean canAsk) {
     long reached = revision;
@@ -50,19 +52,21 @@ public final class StreamProgress {
     }
     stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;
-    if (behindFor >= 0 && reached >= Math.min(target, latest)) { // a restore lowers the latest
+    // A restore from a backup can lower the latest revision below the target.
+    if (behindFor >= 0 && reached >= Math.min(target, latest)) {
       behindFor =
           behindFor == 0
               ? -TICK
-              : -Limits.PROGRESS_REQUEST_INTERVAL; // a pause between progress requests
+              : -Limits.PROGRESS_REQUEST_INTERVAL; // limits the rate of progress requests
     } else if (!canAsk) {
       behindFor = -TICK;
     }
   }
 
   /**
-   * Returns whether to request progress now. A healthy member may be a moment behind the first
-   * time.
+   * Returns whether to send a progress request now. While the stream is lagging, requests are due
+   * after 1, 2, 4, 8 and so on ticks, and also once a second. One request is not enough, because
+   * even a healthy member may briefly be behind when it answers.
    */
   public boolean isRequestDue() {
     return behindFor > 0
@@ -70,14 +74,16 @@ public final class StreamProgress {
   }
 
   /**
-   * Returns for how long the stream has been behind without reason; -1 if it is not. One that
-   * advances gets seconds, because this client may be what holds it up.
+   * Returns how long the stream counts as having been stuck, or -1 if it has reached its target.
+   * This is the time since the lagging stream last advanced. A stream that keeps advancing gets
+   * {@link Limits#STALE_AFTER} to catch up before it counts as stuck, because this client may be
+   * the bottleneck.
    */
   public long stuckFor() {
     return behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE_AFTER);
   }
 
-  /** Returns whether the stream has been behind for seconds. */
+  /** Returns whether the stream has been lagging for at least {@link Limits#STALE_AFTER}. */
   public boolean isStale() {
     return behindFor >= Limits.STALE_AFTER;
   }

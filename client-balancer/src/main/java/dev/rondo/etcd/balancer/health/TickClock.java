@@ -7,26 +7,35 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts ticks while a response is due. Late ticks do not count: this process had no CPU time
- * meanwhile, so missing responses prove nothing.
+ * A clock that ticks at a fixed interval while a response is outstanding, and is suspended
+ * otherwise. Waiting times are measured by counting its ticks. A tick that fires more than one
+ * interval late is not counted, because this process evidently got no CPU time, so a missing
+ * response proves nothing about the server.
  *
- * <p>Ticks and {@link #stop} run in gRPC's synchronization context. Any thread may call the rest.
+ * <p>The ticks and {@link #stop} run in gRPC's synchronization context. Any thread may call the
+ * other methods.
  */
 public final class TickClock {
-  /** The pause that only {@link #start} ends. */
+  /** A listener returns this value to suspend the clock until the next call of {@link #start}. */
   public static final long UNTIL_STARTED = Long.MAX_VALUE;
 
-  /** What the clock drives. */
+  /** Receives the ticks. All times are in nanoseconds. */
   public interface Listener {
-    /** Handles a tick that counts, and returns for how long the clock may pause. */
+    /**
+     * Handles a tick that fired on time. Returns how long the clock may be suspended, or 0 to keep
+     * it running.
+     */
     long onTick();
 
-    /** Returns for how long the clock may pause after a tick that does not count. */
+    /**
+     * Handles a tick that fired too late to be counted. Returns how long the clock may be
+     * suspended, or 0 to keep it running.
+     */
     default long onLateTick() {
       return 0;
     }
 
-    /** Returns the length of the next tick. */
+    /** Returns the interval until the next tick. */
     default long tickLength() {
       return TICK;
     }
@@ -35,7 +44,10 @@ public final class TickClock {
   private enum State {
     PAUSED,
     RUNNING,
-    /** Something has happened that the current tick may not have seen, so another one follows. */
+    /**
+     * {@link #start} was called after the latest tick began. That tick may have missed the new
+     * event, so another tick must follow.
+     */
     WANTED
   }
 
@@ -43,41 +55,47 @@ public final class TickClock {
   private final Listener listener;
   private final AtomicReference<State> state = new AtomicReference<>(State.PAUSED);
 
-  private @Nullable Timer timer; // for the next tick, or the end of the pause
+  private @Nullable Timer timer; // for the next tick, or the end of the suspension
   private boolean isStopped;
   private volatile int now;
 
-  /** Creates a clock that stands still. */
+  /** Creates a clock that is suspended until {@link #start} is called. */
   public TickClock(ContextTimers timers, Listener listener) {
     this.timers = timers;
     this.listener = listener;
   }
 
-  /** Returns the current tick. */
+  /** Returns the number of ticks counted so far. */
   public int now() {
     return now;
   }
 
   /**
-   * Returns the time in the ticks that have counted since this one, if they have the usual length.
+   * Returns the time since the given tick, in nanoseconds. It includes only counted ticks, and
+   * assumes that each lasted {@code Limits.TICK}.
    */
   public long since(int tick) {
     return (now - tick) * TICK;
   }
 
-  /** Returns the reading of the clock behind the ticks. */
+  /**
+   * Returns the scheduler's current time, which keeps advancing while ticks are late or suspended.
+   */
   public long nanoTime() {
     return timers.scheduler().nanoTime();
   }
 
-  /** Asks for another tick. Called for every attempt. */
+  /**
+   * Makes sure that at least one more tick follows. This is called for every attempt, so it has to
+   * be cheap.
+   */
   public void start() {
     if (state.get() != State.WANTED && state.getAndSet(State.WANTED) == State.PAUSED) {
       timers.context().execute(this::next);
     }
   }
 
-  /** Stops permanently. */
+  /** Stops the clock permanently. */
   public void stop() {
     isStopped = true;
     Timer.stop(timer);

@@ -1,32 +1,50 @@
 package dev.rondo.etcd.balancer.health;
 
 /**
- * What the {@link Judge} asks for, or allows, at one member. The more an action costs, the more
- * proof it needs.
+ * An action that the {@link Judge} requests or permits for one member. The more an action costs,
+ * the more evidence the judge requires for it.
  */
 public enum WantedAction {
-  /** Ask whether it is alive, and who leads. */
+  /** Send a status probe, which shows whether the member responds and who the leader is. */
   PROBE_STATUS,
-  /** Ask whether its process runs, because the status also waits for its disk. */
+  /**
+   * Send a gRPC health check, which shows whether the member's process is running. Unlike a status
+   * probe, it does not wait for the disk.
+   */
   CHECK_HEALTH,
-  /** Send a linearizable read for the sake of quiet streams. */
+  /**
+   * Send a watch heartbeat: a linearizable read that shows whether the member which serves the
+   * streams is up to date.
+   */
   HEARTBEAT,
-  /** Send a linearizable read, because something waits. */
+  /**
+   * Send a quorum probe (a linearizable read), because a request is overdue or a verdict needs to
+   * be checked.
+   */
   PROBE_QUORUM,
-  /** Tell streams that their data may be old. */
+  /** Tell the member's streams that their data may be out of date. */
   MARK_STALE,
-  /** Advise streams to leave. That costs a resume. */
+  /**
+   * Advise the owners of the member's streams to fail over. Each watch then has to resume
+   * elsewhere.
+   */
   MOVE_STREAMS,
-  /** End those that have stayed. */
+  /** Cancel the streams that have stayed at the member despite the advice to fail over. */
   EVICT_STREAMS,
-  /** Send logins elsewhere. That costs another password hash. */
+  /** Retry waiting logins on another member, at the cost of another password hash. */
   MOVE_LOGINS,
-  /** End the connection, and all calls that can be retried. */
+  /** Abandon the connection, and cancel its streams and all of its attempts that can be retried. */
   DISCONNECT,
-  /** After the disconnect, end the other calls too, because there is somewhere else to go. */
+  /**
+   * After the disconnect, also give up the calls that are costly or impossible to retry, except for
+   * writes. This requires that another member responds, or that the connection's event loop has
+   * stopped.
+   */
   GIVE_UP_CALLS,
   /**
-   * The same for writes, because the cluster commits without this member. That costs their outcome.
+   * After the disconnect, also give up the writes that have already been sent, because the cluster
+   * works without this member or the connection's event loop has stopped. Their outcome is then
+   * unknown.
    */
   GIVE_UP_WRITES
 }

@@ -17,19 +17,24 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Decides which members are slow, from rounds of equal probes that go to all of them at once. A
- * member is slow if even its quickest answer is late, as that of a distant one is, or if it often
- * stalls, as a throttled one does. The comparison ends early if no verdict can change any more.
+ * Decides which members are slow, based on rounds of identical probes that are sent to all members
+ * at the same time. A member is slow if it is distant, meaning that even its fastest response is
+ * clearly slower than the best member's, or if at least half of its probes stall, as with CPU
+ * throttling. The comparison ends early once further rounds cannot change any verdict.
  *
- * <p>A member in turn is measured only against the others in turn. One that is out of turn has no
- * load, and would make those look slow that carry its share. Used in gRPC's synchronization
- * context.
+ * <p>A member that is in the read rotation (not marked as slow) is compared only with the other
+ * members in the rotation. A member that is marked as slow gets no load, so as a baseline it would
+ * make the members that carry its share look slow.
+ *
+ * <p>Used in gRPC's synchronization context.
  */
 public final class LatencyComparison {
   /**
-   * What the probes of a member have taken so far.
+   * The durations of one member's probes in this comparison. For {@code median} and {@code
+   * longest}, a probe in flight counts with the time that it has taken so far.
    *
-   * @param shortest of those that were answered; {@link Long#MAX_VALUE} if none was
+   * @param shortest the duration of the fastest answered probe, or {@link Long#MAX_VALUE} if no
+   *     probe was answered
    */
   private record Times(MemberLatency member, long shortest, long median, long longest) {
     static Times of(MemberLatency member, List<TimedProbe> probes, long now) {
@@ -47,7 +52,10 @@ public final class LatencyComparison {
       return shortest != Long.MAX_VALUE;
     }
 
-    /** On a busy machine, many reads show a distance better than a few probes. */
+    /**
+     * Returns the shortest duration among the probes and the recent reads. On a busy machine, many
+     * reads show the network distance more reliably than a few probes.
+     */
     long shortestWithReads() {
       return Math.min(shortest, member.latestReads(member.newReads(), 0).getMin());
     }
@@ -56,7 +64,7 @@ public final class LatencyComparison {
   private final Map<MemberLatency, List<TimedProbe>> probes = new LinkedHashMap<>();
   private int rounds;
 
-  /** Creates a comparison without rounds. */
+  /** Starts a comparison of these members. Reads that they have completed so far are ignored. */
   public LatencyComparison(List<MemberLatency> members) {
     for (MemberLatency member : members) {
       probes.put(member, new ArrayList<>());
@@ -64,7 +72,10 @@ public final class LatencyComparison {
     }
   }
 
-  /** Returns whether a few reads in a row have stalled at a member, or many look distant. */
+  /**
+   * Returns whether recent reads justify a comparison. That is the case if a few reads in a row
+   * have stalled at one member, or if a long series of reads makes one member look distant.
+   */
   public static boolean isSuggestedByReads(List<MemberLatency> members) {
     long steadiest = Long.MAX_VALUE;
     long shortest = Long.MAX_VALUE;
@@ -77,7 +88,8 @@ public final class LatencyComparison {
         slowest = Math.max(slowest, few.getMin());
       }
       if (!member.isSlow() && member.newReads() >= AVERAGED_CALLS) {
-        // When a delay of all members ends, one of them has the first quick reads.
+        // The baseline skips the newest reads. When a delay that affects all members ends, one
+        // member completes the first fast reads, and would make the others look distant.
         shortest = Math.min(shortest, member.latestReads(AVERAGED_CALLS, READS_IN_A_ROW).getMin());
         farthest = Math.max(farthest, member.latestReads(AVERAGED_CALLS, 0).getMin());
       }
@@ -86,19 +98,27 @@ public final class LatencyComparison {
         || farthest - shortest > distantMargin(shortest);
   }
 
-  /** Records that each member has a probe in flight, which may be that of the round before. */
+  /**
+   * Records a new round, in which each member has a probe in flight. If a member has not answered
+   * its probe from the previous round, that probe counts again.
+   */
   public void addRound() {
     rounds++;
     probes.forEach((member, series) -> series.add(member.latestProbe()));
   }
 
-  /** Returns whether the member has stalled in this comparison, while another one has answered. */
+  /**
+   * Returns whether one of the member's probes in this comparison has stalled, while another member
+   * has answered.
+   */
   public boolean hasStalled(MemberLatency member, long now) {
     List<Times> all = times(now);
     return all.stream().anyMatch(own -> own.member() == member && isStall(own.longest(), all));
   }
 
-  /** Updates the verdicts after a round, and returns whether further rounds may change one. */
+  /**
+   * Updates the verdicts after a round, and returns whether further rounds could change a verdict.
+   */
   public boolean judge(long now) {
     List<Times> all = times(now);
     List<Times> inTurn = all.stream().filter(times -> !times.member().isSlow()).toList();
@@ -112,7 +132,10 @@ public final class LatencyComparison {
     return isOpen;
   }
 
-  /** Marks the member as slow, or returns whether further rounds may do so. */
+  /**
+   * Evaluates a member that is not marked as slow, and marks it if there is enough evidence.
+   * Returns whether more rounds are needed to decide.
+   */
   private boolean judgeInTurn(Times own, List<Times> group) {
     long shortest = best(group, Times::shortestWithReads);
     boolean isDistant = own.shortestWithReads() - shortest > distantMargin(shortest);
@@ -126,7 +149,10 @@ public final class LatencyComparison {
     return isDistant;
   }
 
-  /** Puts the member back in turn, or returns whether further rounds may do so. */
+  /**
+   * Evaluates a member that is marked as slow, and clears the mark if the member has recovered.
+   * Returns whether more rounds are needed to decide.
+   */
   private boolean judgeSlow(Times own, List<Times> group) {
     long shortest = best(group, Times::shortest);
     boolean isSteady = !isStall(own.longest(), group);
@@ -139,12 +165,15 @@ public final class LatencyComparison {
     if (isSteady && isNear) {
       own.member().markQuick();
     } else {
-      markSlow(own, group); // updates its delay
+      markSlow(own, group); // updates the recorded delay
     }
     return false;
   }
 
-  /** Spares the member with the best median, so that one always stays in turn. */
+  /**
+   * Marks a member as slow, unless it has the best median. At least one member therefore always
+   * stays in the read rotation.
+   */
   private static void markSlow(Times own, List<Times> group) {
     long delay = own.median() - best(group, Times::median);
     if (delay > 0) {
@@ -157,7 +186,10 @@ public final class LatencyComparison {
     return time - steadiest > stallMargin(steadiest);
   }
 
-  /** Returns the best time among the members that have answered, and seldom stall. */
+  /**
+   * Returns the lowest {@code time} among the members that have answered a probe and whose median
+   * probe has not stalled.
+   */
   private static long best(List<Times> group, ToLongFunction<Times> time) {
     return least(
         group.stream().filter(own -> own.hasAnswer() && !isStall(own.median(), group)).toList(),
@@ -168,7 +200,10 @@ public final class LatencyComparison {
     return all.stream().mapToLong(time).min().orElse(Long.MAX_VALUE);
   }
 
-  /** Leaves out members that have refused a probe, which says nothing about their speed. */
+  /**
+   * Returns the probe durations of each member. Members that have rejected a probe are left out,
+   * because a rejection says nothing about their speed.
+   */
   private List<Times> times(long now) {
     List<Times> all = new ArrayList<>();
     probes.forEach(

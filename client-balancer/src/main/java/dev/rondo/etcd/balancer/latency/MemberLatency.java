@@ -8,27 +8,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was measured lately of one member on one {@link ReadPath}. Used in gRPC's synchronization
- * context, except for {@link #readCompleted}, {@link #isSlow} and {@link #slowBy}.
+ * The recent latency measurements of one member on one {@link ReadPath}, and whether that member is
+ * marked as slow. Used in gRPC's synchronization context, except that any thread may call {@link
+ * #readCompleted}, {@link #isSlow} and {@link #slowBy}.
  */
 public final class MemberLatency {
   private final RecentCalls reads = new RecentCalls(SlowLimits.KEPT_READS);
   private long readsAtComparison;
-  private volatile @Nullable Duration slowBy; // null while the member is in turn
+  private volatile @Nullable Duration slowBy; // null unless the member is marked as slow
   private TimedProbe latestProbe = TimedProbe.NOT_SENT;
-  private long earlierProbeNanos; // of the probe before the latest; 0 if that was refused
+  private long earlierProbeNanos; // the previous probe's duration, or 0 if it was rejected
 
   /** Records a successful read. */
   public void readCompleted(long nanos) {
     reads.add(nanos);
   }
 
-  /** Returns the time after which a read would be unusually late for this member. */
+  /** Returns how long a read may take before it is unusually slow for this member. */
   public long lateAfter() {
     return SlowLimits.lateAfter(reads);
   }
 
-  /** Marks the reads so far as old, because probes answer the question that they raised. */
+  /**
+   * Excludes the reads so far from {@link #newReads}. The probes of a comparison settle the
+   * suspicion that those reads have raised, so the same reads must not start another comparison.
+   */
   void markReadsOld() {
     readsAtComparison = reads.count();
   }
@@ -47,7 +51,7 @@ public final class MemberLatency {
     return reads.latest(count, skipped);
   }
 
-  /** Records that a probe begins. */
+  /** Records the start of a probe, and returns the object that measures its duration. */
   public TimedProbe newProbe(long now) {
     earlierProbeNanos = latestProbe.isRefused() ? 0 : latestProbe.nanos(now);
     latestProbe = new TimedProbe(now, null);
@@ -58,17 +62,23 @@ public final class MemberLatency {
     return latestProbe;
   }
 
-  /** Returns the best guess for a probe that is still in flight. */
+  /**
+   * Returns the duration of the previous probe, which is the best estimate for a probe that is
+   * still in flight.
+   */
   long earlierProbeNanos() {
     return earlierProbeNanos;
   }
 
-  /** Returns whether the member is out of turn. */
+  /** Returns whether the member is marked as slow, so that reads prefer other members. */
   public boolean isSlow() {
     return slowBy != null;
   }
 
-  /** Returns how much longer than the quickest member this one takes; empty if it is in turn. */
+  /**
+   * Returns how much slower this member is than the fastest member, or empty if it is not marked as
+   * slow.
+   */
   public Optional<Duration> slowBy() {
     return Optional.ofNullable(slowBy);
   }
@@ -77,7 +87,7 @@ public final class MemberLatency {
     slowBy = by;
   }
 
-  /** Puts the member back in turn. */
+  /** Clears the mark as slow, so that the member gets its share of reads again. */
   public void markQuick() {
     slowBy = null;
   }

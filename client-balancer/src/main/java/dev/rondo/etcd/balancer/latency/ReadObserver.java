@@ -1,9 +1,12 @@
 package dev.rondo.etcd.balancer.latency;
 
-/** Is notified of the reads that may be copied to a second member. Called on any thread. */
+/**
+ * A listener for reads that may be hedged, that is, also sent to a second member if they are
+ * overdue. Called on any thread.
+ */
 public interface ReadObserver {
   default void readStarted() {}
 
-  /** Called for reads that have succeeded. */
+  /** Called when such a read has succeeded. */
   default void readCompleted(ReadPath path) {}
 }

@@ -1,9 +1,12 @@
 package dev.rondo.etcd.balancer.latency;
 
-/** The way that a read takes. A member may be quick on one, and slow on the other. */
+/**
+ * The members that a read passes through. Latency is measured separately for each path, because a
+ * member may be fast on one path and slow on the other.
+ */
 public enum ReadPath {
-  /** To the member and back, as for serializable reads and watches. */
+  /** Only the connected member is involved, as for serializable reads and watches. */
   LOCAL,
-  /** Through the member to the leader and its quorum, as for linearizable reads. */
+  /** The member also has to contact the leader and its quorum, as for linearizable reads. */
   QUORUM
 }

@@ -2,15 +2,23 @@ package dev.rondo.etcd.balancer.latency;
 
 import org.jspecify.annotations.Nullable;
 
-/** One probe, and how long it takes. One thread writes at a time, and any thread may read. */
+/**
+ * The duration and the result of one probe. Only one thread writes at a time, and any thread may
+ * read.
+ */
 public final class TimedProbe {
-  /** How a probe has ended. */
+  /** The outcome of a probe. */
   public enum ProbeResult {
-    /** The member has served it. */
+    /** The member has answered the probe. */
     ANSWERED,
-    /** It has failed before its timeout, which says nothing about the speed of the member. */
+    /**
+     * The probe was rejected, or failed in another way before its timeout. This says nothing about
+     * the member's speed.
+     */
     REFUSED,
-    /** It has waited in vain, until this client, a proxy or the member gave it up. */
+    /**
+     * The probe was unanswered until a timeout expired in this client, in a proxy or in the member.
+     */
     TIMED_OUT
   }
 
@@ -25,7 +33,10 @@ public final class TimedProbe {
     this.start = now;
   }
 
-  /** Starts the time again, because the probe has waited for a thread of this process so far. */
+  /**
+   * Restarts the measurement when the probe is actually sent. Until then the probe was waiting for
+   * a thread in this process, which must not count against the member.
+   */
   public void sent(long now) {
     start = now;
   }

@@ -2,14 +2,18 @@ package dev.rondo.etcd.balancer.limits;
 
 import java.util.function.LongSupplier;
 
-/** A token bucket, which allows a burst and then a steady rate. Thread-safe. */
+/**
+ * A token bucket that rate-limits an action: it allows an initial burst, and then a steady rate.
+ * Thread-safe.
+ */
 public final class Budget {
   /**
-   * The size and the rate of a budget.
+   * The capacity and the refill rate of a budget.
    *
-   * @param burst the tokens at the start, and the most that time brings back
-   * @param period the time on the budget's clock in which one token comes back
-   * @param max the most that can be {@linkplain #earn earned}
+   * @param burst the initial number of tokens, and the level up to which time alone refills the
+   *     budget
+   * @param period how far the budget's clock must advance to add one token
+   * @param max the level up to which {@link #earn} can raise the budget
    */
   public record Terms(int burst, long period, int max) {
     public Terms(int burst, long period) {
@@ -21,10 +25,13 @@ public final class Budget {
   private final LongSupplier clock;
 
   // guarded by this
-  private long saved; // a period for each token
+  private long saved; // the balance, in clock units: one token is worth one period
   private long updatedAt;
 
-  /** Creates a full budget. Its clock may count anything that only grows, such as reads. */
+  /**
+   * Creates a budget with {@code burst} tokens. The clock need not measure time: it may be any
+   * counter that never decreases, such as the number of completed reads.
+   */
   public Budget(Terms terms, LongSupplier clock) {
     this.terms = terms;
     this.clock = clock;
@@ -32,12 +39,12 @@ public final class Budget {
     this.updatedAt = clock.getAsLong();
   }
 
-  /** Returns the whole tokens that are left; negative if the budget is overdrawn. */
+  /** Returns the number of whole tokens left, which is negative if the budget is overdrawn. */
   public synchronized int tokens() {
     return (int) Math.floorDiv(refill(), terms.period());
   }
 
-  /** Takes a token if there is one. */
+  /** Takes a token if one is available, and returns whether it did. */
   public synchronized boolean trySpend() {
     boolean hasToken = tokens() > 0;
     spend(hasToken ? 1 : 0);
@@ -53,7 +60,7 @@ public final class Budget {
     saved = Math.min(refill() + tokens * terms.period(), terms.max() * terms.period());
   }
 
-  /** Returns the time until there is a token. */
+  /** Returns the time until a token is available, or 0 if one is available now. */
   public synchronized long untilToken() {
     return Math.max(0, terms.period() - refill());
   }

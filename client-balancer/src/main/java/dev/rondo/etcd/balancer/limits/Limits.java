@@ -4,143 +4,240 @@ import static java.lang.Math.max;
 import static java.lang.Math.min;
 
 /**
- * All limits by which members are probed and judged, and attempts are moved. Every time is in
- * nanoseconds.
+ * The thresholds and budgets that decide when the client probes a member, considers it faulty, and
+ * fails calls and streams over to another member. {@code Judge} and its rules in the package {@code
+ * health} apply most of them. All times are in nanoseconds.
  *
- * <p>A constant is its own bound. A method grows with the estimates in this record, and names its
- * usual and its longest time, with the default {@link LivenessSettings}. No estimate counts for
- * more than {@link #MAX_ESTIMATE}, so it may delay a verdict, but never prevent it.
+ * <p>For example, suppose that a follower freezes, the client then sends it a read, and the other
+ * members keep responding. With the default settings on a local network:
  *
- * @param roundTrip the most of: the shortest of this member, what even the quickest member takes at
- *     present, and what the latest login took, less the time since
- * @param quorumTime what the quickest member takes at present to confirm a quorum
- * @param readTime the average of recent calls that may be retried
- * @param writeTime the average of recent writes
+ * <ol>
+ *   <li>After 100 ms without data ({@link #quiet}), the client sends the follower a status probe.
+ *   <li>When that probe has been unanswered for 100 ms ({@link #probeWait}), the follower gets the
+ *       verdict {@code SILENT}, and the read is retried on another member. That is 200 ms after the
+ *       read was sent.
+ *   <li>When the probe has been unanswered for 500 ms ({@link #disconnect}), the client
+ *       disconnects. That is 600 ms after the read was sent. If no other member responds either, or
+ *       if the follower still answers gRPC health checks, the client instead disconnects 3 s after
+ *       the probe ({@link #loneDisconnect}).
+ * </ol>
+ *
+ * <p>The constants are fixed. The instance methods return thresholds that grow with the four
+ * measurements in this record, so that a distant or busy cluster is not mistaken for a faulty one.
+ * {@code Judge} creates one instance for each member at each {@linkplain #TICK tick}. In the
+ * comments below, "normally" refers to the default {@link LivenessSettings} and a fast cluster, and
+ * "at most" to the default settings and the largest possible measurements. Each measurement is
+ * capped at {@link #MAX_ESTIMATE}, so it can delay a verdict but never prevent one.
+ *
+ * <p>The comments use these terms:
+ *
+ * <ul>
+ *   <li>A <em>verdict</em> is the client's current assessment of a member, such as {@code HEALTHY},
+ *       {@code SILENT} (not responding) or {@code BEHIND} (lagging).
+ *   <li>A <em>status probe</em> is a small request that checks whether a member responds at all.
+ *   <li>A <em>quorum probe</em> is a linearizable read that checks whether a member is up to date
+ *       and in contact with a quorum. The <em>watch heartbeat</em> is a periodic quorum probe to
+ *       the member that serves the client's watches.
+ *   <li>A <em>hedged read</em> is an extra copy of an overdue read. The first response wins.
+ * </ul>
+ *
+ * @param settings the liveness settings that the application has configured
+ * @param roundTrip the round-trip time to assume for this member, which is normally its shortest
+ *     response time so far. If at least two members are connected, it is raised to the current
+ *     response time of the fastest member, and to the duration of the latest login minus the time
+ *     since that login completed
+ * @param quorumTime how long the fastest member currently takes to answer a quorum probe
+ * @param readTime the average duration of recent calls that are safe to retry
+ * @param writeTime the average duration of recent writes
  */
 public record Limits(
     LivenessSettings settings, long roundTrip, long quorumTime, long readTime, long writeTime) {
-  /** Members are judged this often, so each step of a failover takes whole ticks. */
+  /**
+   * The interval at which {@code Judge} evaluates all members, called a tick. Each step of a
+   * failover therefore takes a whole number of ticks.
+   */
   public static final long TICK = millis(50);
 
-  /** A longer time is neither distance nor work, but a stall. */
+  /**
+   * The cap on each measured time that extends a threshold. A response that takes longer indicates
+   * a stall, because neither distance nor normal work explains it.
+   */
   public static final long MAX_ESTIMATE = millis(1_000);
 
-  /** A healthy member that is near responds to a probe within this time. */
+  /**
+   * The time within which a healthy, nearby member answers a probe. It is the minimum of {@link
+   * #probeWait} and {@link #lateAtBalancer}, and the first step of some backoffs. A response that
+   * has been arriving for this long counts as large, because it can make a probe overdue.
+   */
   public static final long PROMPT = millis(100);
 
   /**
-   * The probe response time from which a member counts as busy. A member that takes this long has a
-   * queue of requests, or is on another continent.
+   * The status probe response time at or above which a member counts as busy. A member that takes
+   * this long has a queue of requests, or is on another continent. The client is slower to fail a
+   * login over while members are busy, because they may be hashing passwords.
    */
   public static final long BUSY_RESPONSE_TIME = millis(200);
 
   /**
-   * The longest grace period in which members may catch up after a stall that they shared. A busy
-   * member needs about this long to respond.
+   * The longest time for which streams are kept from failing over after all members have stalled
+   * together and the first one has recovered. The other members need a chance to recover too, and a
+   * busy member takes about this long to respond.
    */
   public static final long MAX_CATCH_UP_GRACE = millis(200);
 
   /**
-   * The interval at which the other members are probed again while a probe waits behind uploads. A
-   * busy member needs about this long to respond.
+   * The interval at which the other members are probed again while one member's status probe may be
+   * queued behind this client's own requests. Their responses reveal a new leader, which cancels
+   * the extra time for uploads. The interval gives a busy member time to respond, and must be a
+   * multiple of {@link #TICK}.
    */
   public static final long COMPARISON_INTERVAL = millis(200);
 
   /**
-   * How long a single response must have been arriving before the network counts as saturated. A
-   * shorter transfer delays other responses no more than a busy member does.
+   * How long a single response must have been arriving before the network counts as saturated.
+   * Missing responses are then not held against a member, because they may be queued behind that
+   * transfer. A shorter transfer delays other responses no more than a busy member does.
    */
   public static final long SATURATING_TRANSFER_TIME = millis(200);
 
   /**
-   * The shortest gap in the data of a partly received message after which the message counts as
-   * stuck. A busy member explains any shorter gap.
+   * The minimum of {@link #stuckMessage}: how long a partly received message must go without new
+   * data before it counts as stuck. A busy member explains any shorter gap.
    */
   private static final long MIN_MESSAGE_GAP = millis(200);
 
   /**
-   * The most that slow reads or quorum probes can raise the time after which a read or a quorum
-   * probe is overdue. However slow the cluster is, a request that has waited this long is worth a
-   * probe.
+   * The upper bound for {@link #lateProbe} and {@link #lateRead}, which only a long round-trip time
+   * can exceed. However slow reads have been, a read that has waited this long is worth a probe.
    */
   private static final long MAX_OVERDUE_READ_TIME = millis(500);
 
   /**
-   * The shortest time after which a call other than a linearizable read is overdue. These calls
-   * only fail over once they are stuck, so an earlier probe would not help them.
+   * The minimum of {@link #lateCall}. The calls that it applies to fail over from a lagging member
+   * only after {@link #stuckCall}, which is at least 1 s, so an earlier probe would not help them.
    */
   private static final long MIN_OVERDUE_CALL_TIME = millis(500);
 
   /**
-   * The delay between the response to one watch progress request and the next request. It limits
-   * the load on etcd to about two requests per second for each stream.
+   * Behind an L7 load balancer, how long the client waits after a watch stream has caught up before
+   * it checks that stream's revision again. On a busy cluster almost every check needs a watch
+   * progress request, so this delay limits a healthy stream to about two such requests per second.
    */
   public static final long PROGRESS_REQUEST_INTERVAL = millis(500);
 
   /**
-   * How long a connection attempt may make no progress before the client considers a second
-   * attempt. A handshake with a healthy member takes much less.
+   * How long a connection attempt may get no response from the server before the client may start
+   * further attempts to the same address, which a load balancer could route to another member. A
+   * healthy member responds much sooner. Must be a multiple of {@link #TICK}.
    */
   public static final long CONNECT_HANG_TIME = millis(500);
 
-  /** etcd's default. It is also the least that a new leader adds to each lease. */
+  /**
+   * etcd's default election timeout. It is the minimum of {@link #stuckCall}, and the time that a
+   * new leader gets to commit a pending write before the client gives that write up. It is also the
+   * minimum time by which a new leader extends every lease.
+   */
   public static final long ELECTION_TIMEOUT = millis(1_000);
 
   /**
-   * A heartbeat that waits this long makes watches stale. An election is usually shorter. It is
-   * also the longest pause of the ticks while a stream is open.
+   * How long a watch heartbeat may be unanswered before the member gets the verdict {@code STALE}
+   * and its watches are marked as stale. An etcd election is usually shorter, so it does not make
+   * watches stale. This is also the longest time for which ticks are suspended while a stream is
+   * open.
    */
   public static final long STALE_AFTER = millis(2_000);
 
-  /** A stream without events for this long is quiet. A frame of HTTP/2 takes 131 ms at 1 Mbit/s. */
+  /**
+   * How long a watch stream must have received no events before the client assumes that none are
+   * still on their way. The value exceeds the 131 ms that one HTTP/2 frame takes at 1 Mbit/s.
+   */
   public static final long QUIET_STREAM = millis(200);
 
-  /** Events that arrive so long after their revision was confirmed show a backlog. */
+  /**
+   * The delay at which watch events indicate a backlog. If events arrive this long after the client
+   * has learned that their revision exists, etcd is behind with delivering events on that stream.
+   */
   public static final long BACKLOG = millis(1_000);
 
-  /** A shorter pause does not end a backlog. etcd serves watches that lag every 100 ms. */
+  /**
+   * How long a watch stream must receive no delayed events before its backlog counts as cleared.
+   * etcd serves lagging watches only every 100 ms, so a short gap does not mean that they have
+   * caught up. The client also waits this long for events that may be queued behind other
+   * responses.
+   */
   public static final long BACKLOG_PAUSE = millis(500);
 
-  /** A longer gap between confirmations counts as a stall. The default heartbeat leaves none. */
+  /**
+   * The gap between two confirmations that a member is up to date above which the client assumes
+   * that the member or the network has stalled. Watch events from that period may still be on their
+   * way. The default watch heartbeat, at about 1 s, never leaves such a gap.
+   */
   public static final long STALL = millis(1_500);
 
-  /** While no other member responds, it may be this machine that is cut off or overloaded. */
+  /**
+   * The minimum of {@link #loneDisconnect}: how long a status probe may be unanswered if there is
+   * no clear evidence that the member is frozen. It is long because, while no other member
+   * responds, the client's own machine may be partitioned or overloaded. Some probes also use it as
+   * their timeout.
+   */
   public static final long LONE_TIMEOUT = millis(3_000);
 
-  /** A probe or a refusal that is older says nothing about the present. */
+  /**
+   * How long an observation about a member remains valid: a probe's response time, a report that
+   * the member has no leader, or a fault seen behind an L7 load balancer. Older observations say
+   * nothing about the member's current state.
+   */
   public static final long MAX_EVIDENCE_AGE = millis(3_000);
 
-  /** If a leader continues after a pause, its followers may be the first to answer, by so much. */
+  /**
+   * How long after another member has confirmed a quorum the client keeps waiting for the writes
+   * that it has sent to a silent member. If the silent member is a leader that is resuming after a
+   * process pause, its followers may answer up to this much earlier than the leader itself.
+   */
   public static final long HEAD_START = millis(250);
 
   /**
-   * The member of a quorum probe that has waited this long may be silent. An earlier disconnect
-   * would end streams that could have stayed.
+   * How long a quorum probe must be unanswered before the client also checks whether the member is
+   * silent, even though no call is waiting there. That check can end in a disconnect, and an
+   * earlier disconnect would close streams that could have stayed on the member.
    */
   public static final long SILENT_QUORUM_PROBE = millis(800);
 
   /**
-   * The longest pause before a failed heartbeat, a probe of a member that is behind, or advice to a
-   * stream is repeated.
+   * The interval, or the longest backoff, for actions that are repeated while a problem lasts:
+   * resending a failed watch heartbeat, probing a lagging member, advising a stream to fail over,
+   * and, behind an L7 load balancer, requesting a watch's progress or the status for an overdue
+   * login.
    */
   public static final long REPEAT = millis(1_000);
 
   /**
-   * The longest pause between an idle client's probes. NATs and firewalls drop connections after a
-   * few minutes.
+   * The interval at which idle connections are probed. NATs and firewalls drop a connection that
+   * has been idle for a few minutes. It is also the longest interval for other background work,
+   * such as searching for missing members and checking a slow member again.
    */
   public static final long IDLE = millis(60_000);
 
-  /** An average is taken over so many calls, so that one election does not decide it. */
+  /**
+   * The number of recent calls over which durations are averaged or compared. It is large enough
+   * that the few calls which wait for one election do not dominate the result.
+   */
   public static final int AVERAGED_CALLS = 64;
 
-  /** TCP fills its packets with more than this, while a ping or a health check takes less. */
+  /**
+   * The minimum size of a socket read that counts as a sign of life by itself. The TCP packets of a
+   * large response are bigger than this. An HTTP/2 ping or a health check response is smaller, and
+   * must not count, because a proxy or a member with a hung disk still sends those.
+   */
   public static final int FULL_PACKET_BYTES = 512;
 
-  /** So many bytes of responses in one tick may fill a line: 1 Mbit/s carries 6,250. */
+  /**
+   * The number of response bytes in one tick at which the network counts as busy, so that watch
+   * events may be queued behind those responses. A link of 1 Mbit/s carries 6,250 bytes per tick.
+   */
   public static final int BURST_BYTES = 4_096;
 
-  /** Caps the estimates. */
+  /** Caps each measurement at {@link #MAX_ESTIMATE}. */
   public Limits {
     roundTrip = min(roundTrip, MAX_ESTIMATE);
     quorumTime = min(quorumTime, MAX_ESTIMATE);
@@ -152,133 +249,198 @@ public record Limits(
     return new Limits(settings, roundTrip, quorumTime, readTime, writeTime);
   }
 
-  /** A member that owes a response is probed after this time without data: 100 ms, at most 2 s. */
+  /**
+   * Returns how long a member may send no data, while the client is waiting for a response, before
+   * the client sends it a status probe. This is the configured quiet threshold, or two round trips
+   * if that is longer: normally 100 ms, at most 2 s.
+   */
   public long quiet() {
     return atLeast(settings.quietThreshold().toNanos(), 2);
   }
 
   /**
-   * A probe that waits this long makes its member silent, or without a quorum: 100 ms, at most 3 s.
+   * Returns how long a probe may be unanswered before the member gets a verdict: {@code SILENT} for
+   * a status probe, provided that another member has responded, or {@code NO_QUORUM} for the quorum
+   * probe that follows an overdue write or login. It is at least three round trips: normally 100
+   * ms, at most 3 s.
    */
   public long probeWait() {
     return atLeast(PROMPT, 3);
   }
 
   /**
-   * A member may be the only silent one for this long. Each answered health check adds the same:
-   * 500 ms.
+   * Returns the configured probe timeout, 500 ms by default, which does not grow with any
+   * measurement. It is the minimum of {@link #disconnect}, and the time for which a member must be
+   * silent, while others respond, before the client gives up the calls that cannot be retried. Each
+   * answered gRPC health check restarts that time and adds one more probe timeout.
    */
   public long probeTimeout() {
     return wholeTicks(settings.probeTimeout().toNanos());
   }
 
-  /** As {@link #probeTimeout}, for the disconnect: 500 ms, at most 2 s. */
+  /**
+   * Returns how long a status probe may be unanswered before the client disconnects, if other
+   * members respond and this member answers no gRPC health check. This is {@link #probeTimeout}, or
+   * two round trips if that is longer: normally 500 ms, at most 2 s.
+   */
   public long disconnect() {
     return atLeast(probeTimeout(), 2);
   }
 
-  /** Whatever else happens, a member is disconnected this long after its probe has arrived: 3 s. */
+  /**
+   * Returns how long a status probe may be unanswered before the client disconnects in any case,
+   * even if no other member responds or the member still answers gRPC health checks. It is 3 s, or
+   * the configured probe timeout if that is longer. Only the extra time for large requests that
+   * were sent before the probe is added to it.
+   */
   public long loneDisconnect() {
     return max(probeTimeout(), LONE_TIMEOUT);
   }
 
-  /** A quorum probe is late after this time: 100 ms, at most 2 s. */
+  /**
+   * Returns how long a quorum probe may be unanswered before it is overdue, which makes the client
+   * compare the member with the others. It is twice the time that the fastest member needs, but at
+   * least the quiet threshold and two round trips: normally 100 ms, at most 2 s.
+   */
   public long lateProbe() {
     return atLeast(
         clamp(2 * quorumTime, settings.quietThreshold().toNanos(), MAX_OVERDUE_READ_TIME), 2);
   }
 
-  /** The same for a linearizable read. All reads may be large: 100 ms, at most 2 s. */
+  /**
+   * Returns how long a linearizable read may be unanswered before the client sends its member a
+   * quorum probe. This is {@link #lateProbe}, raised to twice the average read duration (up to 500
+   * ms) because all of the application's reads may be large: normally 100 ms, at most 2 s.
+   */
   public long lateRead() {
     return max(lateProbe(), min(wholeTicks(2 * readTime), MAX_OVERDUE_READ_TIME));
   }
 
-  /** The same for other calls, which only move once they are stuck: 500 ms, at most 2 s. */
+  /**
+   * Returns how long any other retryable call, such as a serializable read, may be unanswered
+   * before the client sends its member a quorum probe: normally 500 ms, at most 2 s. These calls
+   * fail over from a lagging member only after {@link #stuckCall}, so the probe is less urgent than
+   * for a linearizable read.
+   */
   public long lateCall() {
     return max(lateProbe(), MIN_OVERDUE_CALL_TIME);
   }
 
-  /** Requests that wait this long may be queued in a full line: 200 ms, at most 3 s. */
+  /**
+   * Returns how long a request must be unanswered before the client assumes that it may still be
+   * queued in a saturated network link. It is at least three round trips: normally 200 ms, at most
+   * 3 s.
+   */
   public long lateUpload() {
     return atLeast(UploadLimits.MIN_OVERDUE_TIME, 3);
   }
 
   /**
-   * A write, which queues three times, puts the quorum in doubt after this time: 250 ms, at most 3
-   * s.
+   * Returns how long a write may be unanswered, with no other proof of a quorum from its member,
+   * before the client sends that member a quorum probe. It is at least 2.5 times the average write
+   * duration, and at least three round trips because a write passes through three queues: normally
+   * 250 ms, at most 3 s.
    */
   public long overdueWrite() {
     return atLeast(farAbove(writeTime) / 4, 3);
   }
 
   /**
-   * Any call leaves a member that is behind after this time: 1 s, at most 10 s. Each move doubles
-   * it, up to 64 times as much, or a call would never finish while all members stall in turn.
+   * Returns how long a retryable call of any kind waits at a lagging or silent member before it
+   * fails over, unless another rule moves it sooner. It is at least ten times the average call
+   * duration: normally 1 s, at most 10 s.
+   *
+   * <p>The time doubles with each failover of the same call, up to a factor of 64. Otherwise the
+   * call would never finish while the members stall one after another.
+   *
+   * @param moves how often the call has already failed over
    */
   public long stuckCall(int moves) {
     return doubled(farAbove(readTime), moves);
   }
 
   /**
-   * After this time, probes decide whether a write is lost: 250 ms, at most 2.5 s. Each level of
-   * patience quadruples it, up to 64 times as much, because the cluster may only be slow.
+   * Returns how long a write may be unanswered before the client uses quorum probes to find out
+   * whether the write was lost on its way to the leader. At level 0 it is at least 2.5 times {@code
+   * readTime}: normally 250 ms, at most 2.5 s.
+   *
+   * @param level the backoff level. Each level quadruples the time, up to a factor of 64, because
+   *     the cluster may only be slow
    */
   public long lostWrite(int level) {
     return doubled(wholeTicks(farAbove(readTime) / 4), 2 * level);
   }
 
   /**
-   * Behind a balancer of requests, a small request is late after this time: 100 ms, at most 2 s.
+   * Returns how long a small request, such as a probe, may be unanswered behind an L7 load balancer
+   * before the client suspects that it was routed to a faulty member. It is at least twice the
+   * duration of a quorum probe or a round trip: normally 100 ms, at most 2 s.
    */
   public long lateAtBalancer() {
     return atLeast(max(PROMPT, 2 * quorumTime), 2);
   }
 
   /**
-   * There, a read of one key is copied after this time, and other calls are repeated after twice as
-   * much: 100 ms, at most 3 s.
+   * Returns how long a single-key read may be unanswered behind an L7 load balancer before the
+   * client sends a hedged read. Other calls are sent again after twice this time, and only if
+   * probes have shown that a member is faulty. This is {@link #lateAtBalancer} plus the average
+   * call duration: normally 100 ms, at most 3 s.
    */
   public long repeatAtBalancer(boolean isWrite) {
     return lateAtBalancer() + wholeTicks(isWrite ? writeTime : readTime);
   }
 
   /**
-   * A call that has been repeated more often than bad luck explains may need that long at any
-   * member. Every second repetition then doubles its time, up to 64 times as much.
+   * Applies a backoff to the time after which a call is sent again behind an L7 load balancer. The
+   * first few repetitions may have reached the faulty member by chance, and get no backoff. A call
+   * that needs more is probably slow on every member, so every second repetition beyond {@link
+   * BalancerLimits#UNLUCKY_REQUESTS} doubles the time, up to a factor of 64.
    */
   public static long backedOff(long time, int repetitions) {
     return doubled(time, (repetitions - BalancerLimits.UNLUCKY_REQUESTS) / 2);
   }
 
-  /** A message that has arrived for this time is stuck after a pause of 200 ms, at most 1 s. */
+  /**
+   * Returns how long a partly received message may go without new data before it counts as stuck,
+   * and so stops excusing other overdue responses. It is 200 ms plus twice {@code arrivedFor}, and
+   * at most 1 s.
+   *
+   * @param arrivedFor how long the message had been arriving before the data stopped
+   */
   public static long stuckMessage(long arrivedFor) {
     return min(MIN_MESSAGE_GAP + 2 * arrivedFor, MAX_ESTIMATE);
   }
 
   /**
-   * Returns a time that an election usually stays below, and that is ten times the average at
-   * least.
+   * Returns a time that a normal call should not reach even during an election: ten times the
+   * average, and at least one election timeout.
    */
   private static long farAbove(long average) {
     return max(ELECTION_TIMEOUT, wholeTicks(10 * average));
   }
 
-  /** Extends a limit to a number of round trips. */
+  /**
+   * Returns {@code limit} rounded down to whole ticks, or the duration of the given number of round
+   * trips rounded up to whole ticks, whichever is longer.
+   */
   private long atLeast(long limit, int roundTrips) {
     return wholeTicks(max(limit, roundTrips * roundTrip + TICK - 1));
   }
 
-  /** Rounds a time down. */
+  /** Rounds a time down to a multiple of {@link #TICK}. */
   public static long wholeTicks(long time) {
     return time / TICK * TICK;
   }
 
-  /** Doubles a time, up to 64 times as much. */
+  /** Doubles {@code time} the given number of times, up to a factor of 64. */
   public static long doubled(long time, int times) {
     return time << clamp(times, 0, MoveLimits.MAX_DOUBLINGS);
   }
 
-  /** Returns a value within these limits. If they conflict, {@code most} wins. */
+  /**
+   * Restricts a value to the range from {@code least} to {@code most}. Returns {@code most} if
+   * {@code least} is greater than {@code most}.
+   */
   public static long clamp(long value, long least, long most) {
     return min(max(value, least), most);
   }
@@ -288,284 +450,471 @@ public record Limits(
   }
 
   /**
-   * Large requests. A member sends nothing while it receives one, so the time for them is added to
-   * the limits above.
+   * Limits for uploads, which are large requests on their way to a member. A member sends nothing
+   * while it receives an upload, so it looks frozen. The client therefore adds the estimated
+   * transfer time, called the allowance, to the thresholds in {@link Limits}.
    */
   public static final class UploadLimits {
-    /** One frame of HTTP/2. Requests that fit into it arrive one by one, and get no time. */
+    /**
+     * The largest request that gets no allowance. This is the size of one HTTP/2 frame. Requests
+     * this small arrive one by one, so the member keeps responding in between.
+     */
     public static final int MAX_SMALL_BYTES = 16_384;
 
-    /** 1 Mbit/s, which is assumed until the line has shown more. */
+    /**
+     * The transfer time per byte at the slowest bandwidth that the client allows for, 1 Mbit/s. The
+     * client assumes this bandwidth until it has measured a higher one.
+     */
     public static final long SLOWEST_BYTE = millis(0.008);
 
     /**
-     * A traffic shaper lets short bursts pass, so a request says nothing about one that is so many
-     * times larger.
+     * The measured bandwidth applies only to requests of up to this many times the size of the
+     * largest answered upload. A traffic shaper lets short bursts pass at full speed, so a
+     * measurement says nothing about a much larger request.
      */
     public static final int SIMILAR_SIZE = 4;
 
-    /** An upload gets so many times what it should take, because others share the line. */
+    /**
+     * The factor by which the allowance exceeds the estimated transfer time, because other traffic
+     * shares the network.
+     */
     public static final int MARGIN = 3;
 
-    /** The most that a call or a probe gets for all uploads ahead of it. */
+    /**
+     * The maximum allowance that a call or a probe gets for all uploads ahead of it, so that
+     * uploads can delay a verdict but never prevent one.
+     */
     public static final long MAX_ALLOWANCE = millis(60_000);
 
-    /** A measurement loses most of its weight once later uploads have taken this long. */
+    /**
+     * The time constant of the moving average of the bandwidth. A measurement has lost most of its
+     * weight once later uploads have taken this long in total.
+     */
     public static final long MEMORY = millis(1_000);
 
     /**
-     * The shortest wait after which a request may be queued in a saturated link. A busy member
-     * explains any shorter wait.
+     * The minimum of {@link #lateUpload}. A busy member explains any shorter wait, so it is no sign
+     * of a saturated link.
      */
     private static final long MIN_OVERDUE_TIME = millis(200);
 
     /**
-     * The link counts as saturated if the overdue requests would take longer than this to upload at
-     * the slowest assumed speed. Such a queue can delay a probe beyond the default probe timeout.
+     * The link counts as saturated if the client's overdue requests together would take longer than
+     * this to send at 1 Mbit/s, which means more than 62.5 kB. Such a queue can delay a probe
+     * beyond the default probe timeout, so the client then disconnects a silent member only after
+     * {@link #loneDisconnect}.
      */
     public static final long SATURATING_UPLOAD_TIME = millis(500);
 
     private UploadLimits() {}
   }
 
-  /** Logins. Each costs a password hash, and takes seconds when a fleet starts. */
+  /**
+   * Limits for logins (authentication requests). Each login costs etcd a slow password hash, and
+   * can take seconds when a fleet of clients starts, so logins get more time than other calls.
+   */
   public static final class LoginLimits {
-    /** One password would have been hashed by now, so the member is asked whether it is alive. */
+    /**
+     * How long a login may be unanswered before the client starts to check whether the member is
+     * alive. A member can hash one password within this time.
+     */
     public static final long FIRST_PROBE = millis(250);
 
-    /** Between the probes for a login or a token, or a fleet would keep members from hashing. */
+    /**
+     * The minimum time between two probes for the same waiting login, and between two checks of a
+     * token. More frequent probes from a whole fleet would slow down the members' password hashing.
+     */
     public static final long PROBE_PAUSE = millis(2_000);
 
-    /** A login leaves a member that is silent for this long. Each move doubles it. */
+    /**
+     * How long a member must be silent before a login that is waiting there fails over. It is
+     * longer than for other calls because a retry costs another password hash, and it doubles with
+     * each failover of the same login.
+     */
     public static final long SILENCE = millis(1_500);
 
     /**
-     * The same while a fleet may be logging in, whose hashes can keep a member silent for seconds.
+     * Replaces {@link #SILENCE} while there are signs that a fleet is logging in. Hashing that many
+     * passwords can keep a healthy member silent for seconds.
      */
     public static final long BUSY_SILENCE = millis(4_000);
 
-    /** The age from which a login is overdue. One password hash takes much less. */
+    /**
+     * How long a login may be unanswered before it counts as overdue. Until then the ticks keep
+     * running for it. After that, behind an L7 load balancer, the client sends status probes to
+     * detect an election. One password hash takes much less time.
+     */
     public static final long OVERDUE_TIME = millis(500);
 
     /**
-     * How long a quorum probe must be unanswered before a login fails over from an isolated member.
-     * A member that is only busy with hashing can delay the probe for a short time too.
+     * How long a quorum probe must be unanswered before a login fails over from an {@code ISOLATED}
+     * member. A healthy member that is busy hashing passwords can also delay the probe briefly.
      */
     public static final long QUORUM_WAIT = millis(500);
 
     private LoginLimits() {}
   }
 
-  /** Moves and copies of calls and streams. */
+  /**
+   * Limits for failing calls and streams over to another member (called a move), and for hedged
+   * reads and retries.
+   */
   public static final class MoveLimits {
-    /** After so many, a wait outlasts the usual deadlines. */
+    /**
+     * The maximum number of times that {@link #doubled} doubles a wait. After six doublings, a wait
+     * exceeds the usual call deadlines anyway.
+     */
     private static final int MAX_DOUBLINGS = 6;
 
     /**
-     * The time between the two probes that overtake a lost write. It grows like {@link #lostWrite}.
+     * The delay between the two quorum probes that must both be answered before an unanswered write
+     * counts as lost. It gives a write that is merely delayed the time to complete, and grows with
+     * the backoff level in the same way as {@link #lostWrite}.
      */
     public static final long LOST_WRITE_PAUSE = millis(150);
 
-    /** The time that a stream gets to prepare its move. etcd's shutdown waits for it. */
+    /**
+     * How long the owner of a stream may prepare for a planned failover, for example when the
+     * member shuts down, before the client cancels the stream. It is short because etcd's shutdown
+     * waits for open streams.
+     */
     public static final long PLANNED_MOVE = millis(500);
 
-    /** If gRPC does not end a cancelled call in this time, its event loop is gone or blocked. */
+    /**
+     * How long gRPC gets to close an attempt that the client has cancelled. If it takes longer, its
+     * event loop is blocked or has terminated, and the client fails the attempt without gRPC.
+     */
     public static final long EVICTION = millis(1_000);
 
     /**
-     * A stream that has been of no use for this long is moved, even if its owner would rather stay.
+     * How long a stream may be stuck at a faulty member before the client cancels it. Until then
+     * the client only advises a failover, and the owner of the stream may choose to stay, for
+     * example because a watch could not resume elsewhere.
      */
     public static final long HUNG_STREAM = millis(10_000);
 
-    /** One move of streams in a minute is at once. Each further one doubles their wait. */
+    /**
+     * The budget for stream failovers. One failover per minute happens immediately. Further
+     * failovers are delayed by {@link #streamPatience}, so that streams do not keep moving from
+     * member to member.
+     */
     public static final Budget.Terms STREAM_MOVES = new Budget.Terms(1, millis(60_000));
 
-    /** Their wait stays below the time in which a move is earned. A disconnect ends it. */
+    /**
+     * The maximum number of doublings in {@link #streamPatience}. It keeps the longest backoff,
+     * 51.1 s, below the minute in which the budget regains one failover. A disconnect ends the
+     * backoff early.
+     */
     public static final int MAX_STREAM_DOUBLINGS = 9;
 
     /**
-     * Every 25th read may be copied, so a cluster that is slow as a whole gets little more to do.
+     * The budget for hedged reads. Its clock counts completed reads, so one read in 25 may be
+     * hedged, in bursts of up to 20. This adds little load to a cluster that is slow as a whole.
+     * The probes of a latency comparison that turns out to be a false alarm are charged to this
+     * budget too.
      */
     public static final Budget.Terms HEDGES = new Budget.Terms(20, 25);
 
-    /** Retries at a member that has refused the call. Thousands of callers must not overload it. */
+    /**
+     * The budget for retries at an endpoint that the call has already tried: a burst of 1,000, and
+     * then 200 per second. It keeps thousands of callers from overloading a member that rejects
+     * their calls.
+     */
     public static final Budget.Terms RETRIES = new Budget.Terms(1_000, millis(5));
 
     private MoveLimits() {}
 
-    /** Streams wait this long after so many moves beyond their budget: 0 ms, at most 51.1 s. */
+    /**
+     * Returns how long a stream waits at a faulty member before it fails over. This backoff is 0
+     * within the budget, then 100 ms, 300 ms, 700 ms and so on, and at most 51.1 s.
+     *
+     * @param moves the number of failovers beyond the budget, including this one
+     */
     public static long streamPatience(int moves) {
       return (PROMPT << clamp(moves, 0, MAX_STREAM_DOUBLINGS)) - PROMPT;
     }
   }
 
-  /** Balancers of requests, which may give a repeated request to the faulty member again. */
+  /**
+   * Limits for connections to an L7 (gRPC) load balancer, which chooses a member for each request.
+   * The client cannot avoid a faulty member there. It can only send a request again, and the load
+   * balancer may choose the faulty member again.
+   */
   public static final class BalancerLimits {
     /**
-     * So many requests all reach one member of three once in 81 times. Further ones need more
-     * reason.
+     * The number of failed requests in a row that chance can explain. With three members, four
+     * requests all reach the same faulty member only once in 81 times. Beyond this number, calls
+     * are repeated with a backoff. A probe is given up after this many rejections, and is sent at
+     * most twice this many times.
      */
     public static final int UNLUCKY_REQUESTS = 4;
 
-    /** Copies that help earn more than they cost. If all members are slow, the budget runs out. */
+    /**
+     * The budget for hedged reads behind an L7 load balancer: a burst of 20, and then one per
+     * second. A hedged read that helps earns more tokens than it costs, up to a balance of 200. If
+     * all members are slow, hedging does not help, and the budget runs out.
+     */
     public static final Budget.Terms COPIES = new Budget.Terms(20, millis(1_000), 200);
 
-    /** Ten moves of streams are at once. Each further one doubles their wait. */
+    /**
+     * The budget for reopening stuck streams behind an L7 load balancer: a burst of ten, and then
+     * one every 20 s. Beyond the budget, {@link MoveLimits#streamPatience} applies. The burst is
+     * large because a new stream may reach the faulty member again.
+     */
     public static final Budget.Terms STREAM_MOVES = new Budget.Terms(10, millis(20_000));
 
     /**
-     * Probes that look for a faulty member: one in each tick for a second, and then five a second.
+     * The budget for the quorum probes that look for a faulty member while a request is overdue. It
+     * allows one probe per tick for about a second, and then five per second.
      */
     public static final Budget.Terms PROBES = new Budget.Terms(20, millis(200));
 
-    /** Mostly answers earn these, so a balancer that answers nothing gets few further requests. */
+    /**
+     * The budget for sending a probe a third time or more. Responses refill it, and time alone adds
+     * only one token per minute, so a load balancer that answers nothing gets few extra requests.
+     */
     public static final Budget.Terms PROBE_REPEATS = new Budget.Terms(12, IDLE);
 
     /**
-     * The backoff step between repeated probes while an L7 load balancer is only suspected. It
-     * gives a busy member time to respond.
+     * The delay before an unanswered probe is sent again, while the client does not know yet
+     * whether the connection leads to an L7 load balancer. The delay grows by this amount with each
+     * repetition. It gives a busy member time to respond.
      */
     public static final long SUSPECTED_PROBE_BACKOFF = millis(200);
 
     private BalancerLimits() {}
   }
 
-  /** The timeouts of probes. They free a stream, and decide no verdict. */
+  /**
+   * Limits for the requests that the client sends on its own initiative. Their timeouts only serve
+   * to free the request's HTTP/2 stream. Verdicts depend on the thresholds in {@link Limits}, not
+   * on these timeouts.
+   */
   public static final class ProbeLimits {
-    /** For a probe that is repeated if it is still needed. */
+    /**
+     * The timeout of latency probes, and the shortest timeout of quorum probes. It can be short
+     * because the client sends these probes again if it still needs the answer.
+     */
     public static final long MIN_TIMEOUT = millis(1_000);
 
-    /** Longer than etcd's own timeout of 7 s. */
+    /**
+     * The longest timeout of quorum probes, and the timeout of requests such as the one for the
+     * member list. It is just above etcd's own request timeout of 7 s.
+     */
     public static final long MAX_TIMEOUT = millis(8_000);
 
-    /** A token is void once so many requests without it have overtaken those with it. */
+    /**
+     * The number of rounds in a token check. etcd never answers requests whose token dates from
+     * before a restore. In each round, the client sends one request with the token and one without.
+     * It discards the token if, in all rounds, only the request without the token is answered.
+     */
     public static final int TOKEN_ROUNDS = 3;
 
-    /** The time that the requests with the token get in each round, for a member that lags. */
+    /**
+     * In each round of a token check, how long the client waits for the request with the token
+     * before it sends the request without the token. A lagging member needs this time to learn
+     * about a valid token.
+     */
     public static final long TOKEN_HEAD_START = millis(300);
 
     /**
-     * The time between two checks for alarms in a client that makes calls. It limits how long reads
-     * can reach a corrupt member, at a fifth of the cost of the watch heartbeat.
+     * The interval at which a client that makes calls polls for etcd alarms. It limits how long
+     * reads can still reach a corrupt member, and costs one fifth as many requests as the watch
+     * heartbeat.
      */
     public static final long ALARM_INTERVAL = millis(5_000);
 
     /**
-     * The largest response to a request that the client makes by itself. A real member list takes
-     * about 200 bytes for each member, but a list of empty entries grows about fifty times when it
-     * is parsed.
+     * The maximum size of a response to a request that the client sends on its own initiative. A
+     * real member list takes about 200 bytes per member. The limit protects the heap from a list of
+     * empty entries, which grows about fiftyfold when it is parsed.
      */
     public static final int MAX_RESPONSE_BYTES = 128 * 1_024;
 
     /**
-     * The time from which a failed probe counts as timed out instead of rejected. A member rejects
-     * a request immediately, so a later error means that the probe was waiting for something.
+     * If a probe fails after this time or later, it counts as timed out instead of rejected, unless
+     * the error reports a missing or changed leader. A member rejects a request immediately, so a
+     * later error means that the probe was waiting for something.
      */
     public static final long MAX_REJECTION_TIME = millis(500);
 
     /**
-     * How long a request with a token must be unanswered before the client checks the token. The
-     * check costs several requests, so it is reserved for requests that are clearly overdue.
+     * How long a request with a token must be unanswered before the client checks whether the token
+     * is the cause (see {@link #TOKEN_ROUNDS}). The check costs several requests, so it is reserved
+     * for requests that are clearly overdue.
      */
     public static final long TOKEN_CHECK_DELAY = millis(500);
 
     private ProbeLimits() {}
   }
 
-  /** The search for the members behind one address. Each try costs a healthy member a handshake. */
+  /**
+   * Limits for the search for members that share one address, for example behind an L4 load
+   * balancer. The client opens more connections to that address until it has reached every voting
+   * member. Each such try costs a healthy member a handshake.
+   */
   public static final class SearchLimits {
     /**
-     * The size of a cluster without a member list. So many endpoints are taken for one for each
-     * member.
+     * The number of voting members that the client assumes if it has no member list. If at least
+     * this many endpoints are configured, the client assumes one endpoint per member, and does not
+     * search unless its connections show otherwise.
      */
     public static final int USUAL_VOTERS = 3;
 
-    /** So many tries follow each other at once, because the next fault may come soon. */
+    /**
+     * The number of tries at the start of a search that follow each other without a backoff. The
+     * client wants to reach the other members before the next fault, which may come soon.
+     */
     public static final int QUICK_TRIES = 5;
 
-    /** The same for the leader. So many all miss one member of three once in 440 times. */
+    /**
+     * Replaces {@link #QUICK_TRIES} while the missing member is the leader, to which writes should
+     * go. With three members, 15 tries all miss the leader only once in 440 times.
+     */
     public static final int EAGER_TRIES = 15;
 
-    /** After so many, an endpoint that has shown only one member is taken for its own address. */
+    /**
+     * The number of tries after which the search stops if the endpoint has always led to the same
+     * member. The client then assumes that the endpoint is that member's own address.
+     */
     public static final int MAX_TRIES = 9;
 
-    /** A quick try that takes longer may have met a frozen member, and the next does not wait. */
+    /**
+     * The minimum time for which a quick try may be in progress before the next try starts in
+     * parallel. A try that takes longer may have reached a frozen member.
+     */
     public static final long QUICK_PAUSE = millis(250);
 
     /**
-     * All clients miss the same member at the same time, so later pauses double, up to {@link
-     * #IDLE}.
+     * The first backoff after the quick tries. It doubles with each try, up to {@link #IDLE},
+     * because all clients search for the same missing member at the same time.
      */
     public static final long FIRST_SLOW_PAUSE = millis(1_000);
 
-    /** The longest pause while no member is sound. A balancer may soon take that one out. */
+    /**
+     * The longest backoff while the client is connected neither to a healthy voting member nor to a
+     * majority. It is short because the load balancer may soon take the faulty member out of its
+     * rotation.
+     */
     public static final long MAX_STRANDED_PAUSE = millis(4_000);
 
-    /** The bound for a balancer that closes connections as fast as they are found. */
+    /**
+     * The budget for all tries: a burst of 30, and then one every 2 s. It limits the search if a
+     * load balancer closes connections as fast as the client opens them.
+     */
     public static final Budget.Terms TRIES = new Budget.Terms(30, millis(2_000));
 
     private SearchLimits() {}
   }
 
-  /** Slow members and late reads. */
+  /**
+   * Limits for detecting slow members and overdue reads. Overdue or slow reads start a latency
+   * comparison, in which the client sends rounds of identical probes to all members. A member that
+   * is clearly slower than the others gets the verdict {@code SLOW}.
+   */
   public static final class SlowLimits {
-    /** The reads that are kept of each member. The second longest is about the 99th percentile. */
+    /**
+     * The number of recent read durations that the client keeps for each member. With this many,
+     * the second longest is about the 99th percentile.
+     */
     public static final int KEPT_READS = 128;
 
-    /** Among so many reads, one is likely to be small, and not to have queued. */
+    /**
+     * The number of consecutive reads that must all be slow before the client draws a conclusion
+     * from them. Among this many reads, at least one is likely to be small and not to have waited
+     * in a queue.
+     */
     public static final int READS_IN_A_ROW = 4;
 
-    /** Fewer reads than this are not worth frequent probes. */
+    /**
+     * The number of reads below which frequent latency probes are not worth their cost. A slow
+     * member is checked again ahead of schedule only after this many new reads. Until the client
+     * has made this many reads, it also postpones comparisons on a busy cluster (see {@link
+     * #QUEUED}).
+     */
     public static final int FEW_READS = 20;
 
-    /** The mean time between rounds of probes. Several fit into a stall of a throttled member. */
+    /**
+     * The average time between two rounds of a latency comparison. It is short enough for several
+     * rounds to fall within one stall of a CPU-throttled member.
+     */
     public static final long ROUND = millis(25);
 
     /**
-     * The rounds that it takes to change a verdict. They span two of Linux's throttling periods.
+     * The number of rounds that a comparison needs to mark a member as slow, or as fast again.
+     * Eight rounds take about 200 ms, which spans two of Linux's CPU throttling periods.
      */
     public static final int ROUNDS = 8;
 
-    /** The same for a delay so small that a busy machine may cause it for a while. */
+    /**
+     * The number of rounds that a comparison needs to mark a member as slow if its delay is
+     * constant but small. A busy machine can cause such a delay for a while, so it takes more
+     * evidence.
+     */
     public static final int MAX_ROUNDS = 32;
 
-    /** After a comparison, reads start no other for this time. */
+    /**
+     * The cooldown after a latency comparison, during which slow reads start no new comparison. It
+     * limits the load that the probes cause.
+     */
     public static final long REST = millis(300);
 
-    /** A busy client checks a slow member this often. A shorter verdict was a false alarm. */
+    /**
+     * The interval at which a client that makes many reads checks whether a slow member has
+     * recovered. If a member recovers in less than this time, its {@code SLOW} verdict counts as a
+     * false alarm.
+     */
     public static final long RECHECK = millis(1_000);
 
-    /** Long enough for a fleet on a saturated cluster to stop moving from member to member. */
+    /**
+     * The maximum of {@link #overdrawnRest}. It is long enough for a fleet of clients on a
+     * saturated cluster to stop switching from member to member.
+     */
     private static final long MAX_REST = millis(20_000);
 
-    /** If even the quickest member takes longer, probes measure queues rather than distances. */
+    /**
+     * If even the fastest member takes longer than this to answer a probe, probes measure queueing
+     * instead of distance. A client that has made few reads then postpones its comparison.
+     */
     public static final long QUEUED = millis(50);
 
-    /** Any busy machine delays a request by up to this time now and then. */
+    /**
+     * The delay that any busy machine occasionally adds to a request. A read is never overdue, and
+     * a probe never counts as stalled, because of a shorter delay.
+     */
     private static final long NOISE = millis(10);
 
-    /** The extra hop from a follower to a leader in the same zone takes less. */
+    /**
+     * The minimum of {@link #distantMargin}. The extra network hop from a follower to a leader in
+     * the same zone takes less, and must not make the follower count as slow.
+     */
     private static final long HOP = millis(1);
 
     /**
-     * The time after which a read is overdue if there are too few measurements, or if only outliers
-     * suggest a longer time. It is far above the latency of a normal read.
+     * The value of {@link #lateAfter} while there are too few measurements, and its upper bound
+     * unless all of the latest reads were slow. It is far above the latency of a normal read.
      */
     private static final long FALLBACK_OVERDUE_TIME = millis(500);
 
     private SlowLimits() {}
 
     /**
-     * The rest after a false alarm has overdrawn the budget. It grows with the probes, or those of
-     * many clients would cause the next queue: 3 s, at most 20 s.
+     * Returns the cooldown that replaces {@link #REST} while false alarms have overdrawn the
+     * {@linkplain MoveLimits#HEDGES budget}: 300 ms for each probe of the latest false alarm, at
+     * least 3 s and at most 20 s. It grows with the number of probes because otherwise the probes
+     * of many clients would cause the very queues that they measure.
      */
     public static long overdrawnRest(int probes) {
       return clamp(probes * REST, 10 * REST, MAX_REST);
     }
 
     /**
-     * A read is late after twice the 99th percentile of a member: 10 ms, at most 16 s. Reads that
-     * have waited for an election raise that to 500 ms only, once a quick one follows.
+     * Returns how long a read may take before it is overdue, so that it may be hedged and may start
+     * a latency comparison. This is twice the 99th percentile of the member's recent reads, at
+     * least 10 ms and at most 16 s.
+     *
+     * <p>Reads that have waited for an election inflate the percentile. The result is therefore
+     * capped at twice the fastest of the last four reads, or at 500 ms if that is more.
      */
     public static long lateAfter(RecentCalls reads) {
       long most =
@@ -577,19 +926,33 @@ public record Limits(
           : clamp(2 * reads.secondLongest(), NOISE, most);
     }
 
-    /** A probe stalls if it is so far behind the steadiest member: 10 ms, at most 1.01 s. */
+    /**
+     * Returns by how much a request must exceed {@code longest} to count as stalled. The margin is
+     * {@code longest} itself plus 10 ms, and at most 1.01 s.
+     *
+     * @param longest the longest response time of the steadiest member, which is the member with
+     *     the lowest such maximum
+     */
     public static long stallMargin(long longest) {
       return NOISE + min(longest, MAX_ESTIMATE);
     }
 
     /**
-     * A member is distant if it is always so far behind the shortest time: 1 ms, at most 501 ms.
+     * Returns by how much a member's shortest response time must exceed {@code shortest} for that
+     * member to count as distant. The margin is half of {@code shortest} plus 1 ms, and at most 501
+     * ms.
+     *
+     * @param shortest the shortest response time among the compared members
      */
     public static long distantMargin(long shortest) {
       return HOP + min(shortest, MAX_ESTIMATE) / 2;
     }
 
-    /** It is near again within less, so that its verdict does not flap: 0.75 ms, at most 251 ms. */
+    /**
+     * Returns how close a slow member's shortest response time must come to {@code shortest} for
+     * that member to count as near again: from 0.75 ms to at most 251 ms. This margin is smaller
+     * than {@link #distantMargin}, so that the verdict does not flap.
+     */
     public static long nearMargin(long shortest) {
       return (3 * HOP + min(shortest, MAX_ESTIMATE)) / 4;
     }

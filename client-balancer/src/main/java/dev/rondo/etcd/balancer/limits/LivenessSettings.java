@@ -4,31 +4,37 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
 
 /**
- * Defines when a connection is unresponsive.
+ * The application's settings for detecting unresponsive and lagging members. {@link Limits} derives
+ * its thresholds from them.
  *
- * @param quietThreshold how long no data may arrive while a response is due, before the endpoint is
- *     probed
- * @param probeTimeout how long the response to the probe may take if other endpoints respond
- *     meanwhile
- * @param heartbeat how often a member with watches has to confirm that it is current
+ * @param quietThreshold how long a member may send no data, while the client is waiting for a
+ *     response, before the client probes it
+ * @param probeTimeout how long that probe may be unanswered, while other members respond, before
+ *     the client disconnects
+ * @param heartbeat the interval of the watch heartbeat, with which the member that serves the
+ *     watches confirms that it is up to date
  */
 public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, Duration heartbeat) {
 
   private static final Duration USUAL_HEARTBEAT = Duration.ofSeconds(1);
 
   /**
-   * A healthy member responds to a health check from memory, so it misses the timeout only if it
-   * has no CPU time for all of it.
+   * The default settings. A probe timeout of 500 ms is enough even if the disk is slow: a member
+   * answers gRPC health checks from memory, so it misses the timeout only if it gets no CPU time
+   * for that whole period.
    */
   public static final LivenessSettings DEFAULT =
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));
 
-  /** Creates settings with the usual heartbeat, which is no more frequent than the other probes. */
+  /**
+   * Creates settings with the default watch heartbeat interval, which is 1 s, or the quiet
+   * threshold if that is longer.
+   */
   public LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
     this(quietThreshold, probeTimeout, Durations.max(quietThreshold, USUAL_HEARTBEAT));
   }
 
-  /** Returns these settings with another heartbeat. */
+  /** Returns a copy of these settings with a different watch heartbeat interval. */
   public LivenessSettings withHeartbeat(Duration interval) {
     return new LivenessSettings(quietThreshold, probeTimeout, interval);
   }

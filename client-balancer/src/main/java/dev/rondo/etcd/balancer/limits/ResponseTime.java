@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.limits;
 
 /**
- * How long a member takes for a request that needs no work. Any thread may record a time, and a
- * lost update is harmless.
+ * Tracks how long a member takes to answer a request that involves almost no work, such as a probe.
+ * Any thread may record a time. There is no locking, because a lost update is harmless.
  */
 public final class ResponseTime {
   private volatile long latest;
@@ -13,7 +13,10 @@ public final class ResponseTime {
     responded(took);
   }
 
-  /** Records any other response. If that took longer, it may have been more work. */
+  /**
+   * Records the duration of a request other than a probe. It can only lower the estimates, because
+   * a request that took longer may simply have involved more work.
+   */
   public void responded(long took) {
     if (took < latest) {
       latest = took;
@@ -23,12 +26,15 @@ public final class ResponseTime {
     }
   }
 
-  /** Returns the time of the latest probe, or of a quicker response since. */
+  /** Returns the duration of the latest probe, or of a faster request that has completed since. */
   public long latest() {
     return latest;
   }
 
-  /** Returns the time that the distance alone takes; 0 before the first response. */
+  /**
+   * Returns the shortest duration so far, which approximates the network round-trip time, or 0
+   * before the first response.
+   */
   public long shortest() {
     return shortest == Long.MAX_VALUE ? 0 : shortest;
   }

@@ -7,26 +7,30 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The large requests that are on their way to one member, which sends nothing while it receives
- * one.
+ * Tracks the large requests (uploads) that are on their way to one member, and estimates their
+ * transfer time from earlier uploads. A member sends nothing while it receives an upload, so the
+ * client must give it extra time before it concludes that the member is frozen.
  *
- * <p>A call or a probe gets its {@link #allowance} once, when it starts. So a writer that goes on
- * cannot put a verdict off. Thread-safe.
+ * <p>Each call or probe gets this extra time, its {@link #allowance}, only once, when it starts. An
+ * application that keeps writing therefore cannot postpone a verdict forever. Thread-safe.
  */
 public final class Uploads {
 
-  /** One request. */
+  /** One large request. */
   public final class Upload {
     private final long bytes;
     private final long start = clock.getAsLong();
-    private long expectedNanos; // guarded by the Uploads
-    private boolean isOver; // likewise
+    private long expectedNanos; // guarded by the enclosing Uploads
+    private boolean isOver; // guarded by the enclosing Uploads
 
     private Upload(long bytes) {
       this.bytes = bytes;
     }
 
-    /** Stops counting the request as on its way. Only the first call has an effect. */
+    /**
+     * Stops counting the request as being in transfer, and uses its duration to measure the
+     * bandwidth if it was answered. Only the first call has an effect.
+     */
     public void end(boolean isAnswered) {
       synchronized (Uploads.this) {
         if (!isOver) {
@@ -45,7 +49,7 @@ public final class Uploads {
   private volatile long pendingNanos; // written under the lock
 
   // guarded by this
-  private final Set<Upload> unmeasured = new LinkedHashSet<>(); // no similar size was answered yet
+  private final Set<Upload> unmeasured = new LinkedHashSet<>(); // no bandwidth known for their size
   private double measuredBytes;
   private double measuredNanos;
   private long largestAnswered;
@@ -57,7 +61,7 @@ public final class Uploads {
     this.lastAnswerAt = clock.getAsLong();
   }
 
-  /** Records a request of more than {@link UploadLimits#MAX_SMALL_BYTES}. */
+  /** Records the start of a request that is larger than {@link UploadLimits#MAX_SMALL_BYTES}. */
   public synchronized Upload start(long bytes) {
     Upload upload = new Upload(bytes);
     estimate(upload);
@@ -81,7 +85,10 @@ public final class Uploads {
     upload.expectedNanos = expected;
   }
 
-  /** Requests that overlap share the line, so their common time counts once. */
+  /**
+   * Updates the bandwidth estimate. Overlapping uploads share the network, so the time in which
+   * they overlap is counted only once.
+   */
   private void measure(Upload answered) {
     long now = clock.getAsLong();
     double took = (double) Math.min(now - answered.start, now - lastAnswerAt);
@@ -96,9 +103,10 @@ public final class Uploads {
   }
 
   /**
-   * Returns whether a request must have arrived, because a later one of at least its size has.
+   * Returns whether a request must have reached the member by now, because an upload that started
+   * later and was at least as large has been answered.
    *
-   * @param upload null if the request is small
+   * @param upload the request's upload, or null if the request is small
    */
   public synchronized boolean hasArrived(long sentAt, @Nullable Upload upload) {
     return lastAnswered != null
@@ -106,7 +114,10 @@ public final class Uploads {
         && (upload == null || upload.bytes <= lastAnswered.bytes);
   }
 
-  /** Returns the time within which all that was sent so far should arrive. */
+  /**
+   * Returns the time within which all pending uploads should reach the member, including a safety
+   * margin. Returns 0 if there are none.
+   */
   public long allowance() {
     return Limits.wholeTicks(
         Math.min(UploadLimits.MARGIN * pendingNanos, UploadLimits.MAX_ALLOWANCE));

@@ -1,9 +1,16 @@
 /**
- * How long the failover waits, and how much it may do. Not for users.
+ * The thresholds and budgets of the failover: how long the client waits before it suspects a
+ * member, and how much extra load it may put on etcd. This package is internal.
  *
- * <p>{@code Limits} has all numbers. Three kinds of estimate may extend them: {@code ResponseTime}
- * for probes, {@code RecentCalls} for calls, and {@code Uploads} for the speed of the line. So may
- * a slow login. Whatever adds load to etcd pays from a {@code Budget}.
+ * <p>Start with {@code Limits}, which holds all the numbers. With the default settings, a member
+ * that stops responding to a call is probed after 100 ms, avoided after 200 ms and disconnected
+ * after 600 ms, provided that another member responds. The rules that apply the numbers are in the
+ * package {@code health}.
+ *
+ * <p>Measurements can extend the thresholds: {@code ResponseTime} tracks how long probes take,
+ * {@code RecentCalls} how long calls take, and {@code Uploads} the network bandwidth. A slow login
+ * extends the thresholds too. Actions that add load to etcd, such as retries and hedged reads, are
+ * rate-limited by a {@code Budget}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.limits;
