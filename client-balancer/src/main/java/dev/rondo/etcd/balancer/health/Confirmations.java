@@ -30,7 +30,7 @@ public final class Confirmations {
   private volatile LatestProbe probe;
   private volatile long awaitedAt;
   private int awaitedTick;
-  private long blindProbeAt; // the start of the latest probe that returned no revision
+  private long probeWithoutRevisionAt; // the start of the latest probe that returned no revision
   private volatile long faultUntil;
   private volatile int confirmedTick = -1;
   private int refusedTick = -1;
@@ -45,7 +45,7 @@ public final class Confirmations {
     this.settledAt = createdAt;
     this.currentAtLastTick = createdAt;
     this.awaitedAt = createdAt;
-    this.blindProbeAt = createdAt;
+    this.probeWithoutRevisionAt = createdAt;
     this.faultUntil = createdAt;
     this.probe = new LatestProbe(createdAt, false, createdAt, false);
   }
@@ -107,7 +107,7 @@ public final class Confirmations {
    * contains no revision.
    */
   public void probeWasBlind() {
-    blindProbeAt = probe.startedAt();
+    probeWithoutRevisionAt = probe.startedAt();
   }
 
   public void probeEnded(ProbeResult result) {
@@ -192,7 +192,7 @@ public final class Confirmations {
 
   OptionalLong settledAt(boolean needsRevision) {
     long known = settledAt;
-    return known - (needsRevision ? blindProbeAt : createdAt) > 0
+    return known - (needsRevision ? probeWithoutRevisionAt : createdAt) > 0
         ? OptionalLong.of(known)
         : OptionalLong.empty();
   }

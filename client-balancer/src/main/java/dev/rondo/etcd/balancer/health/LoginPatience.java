@@ -62,7 +62,7 @@ final class LoginPatience {
 
   /** Returns whether a login should fail over to another member. */
   static boolean isOver(Assessment member, WaitingRequest login) {
-    return isAtSilentMember(member, login) || isStranded(member, login);
+    return isAtSilentMember(member, login) || isAtIsolatedMember(member, login);
   }
 
   private static boolean isAtSilentMember(Assessment member, WaitingRequest login) {
@@ -89,7 +89,7 @@ final class LoginPatience {
    * quorum. A login fails over for this reason at most once, because etcd keeps hashing the
    * abandoned password, and a healthy member that is busy hashing can look the same.
    */
-  private static boolean isStranded(Assessment member, WaitingRequest login) {
+  private static boolean isAtIsolatedMember(Assessment member, WaitingRequest login) {
     return login.moves() == 0
         && member.verdict() == MemberVerdict.ISOLATED
         && member.quorum.awaitedFor() >= LoginLimits.QUORUM_WAIT

@@ -98,7 +98,7 @@ public final class PendingWrite {
       isLost = wasOvertaken;
       wasOvertaken = true;
       probeDueAt = null;
-      untilProbe = Limits.doubled(MoveLimits.LOST_WRITE_PAUSE, 2 * level);
+      untilProbe = Limits.doubled(MoveLimits.LOST_WRITE_PROBE_DELAY, 2 * level);
     } else if (probeDueAt == null && untilProbe <= 0) {
       probeDueAt = witness.clock().nanoTime();
     }

@@ -40,7 +40,7 @@ final class QuorumRules {
 
   static void apply(Assessment member, long heartbeat) {
     doubt(member);
-    beat(member, heartbeat);
+    scheduleHeartbeat(member, heartbeat);
   }
 
   /**
@@ -75,7 +75,7 @@ final class QuorumRules {
   }
 
   /** Schedules the watch heartbeat, and marks the member's streams as stale if it is overdue. */
-  private static void beat(Assessment member, long heartbeat) {
+  private static void scheduleHeartbeat(Assessment member, long heartbeat) {
     Quorum quorum = member.quorum;
     if (!member.connection.has(request -> needsHeartbeat(member, request))) {
       return;

@@ -145,7 +145,7 @@ final class SilenceRules {
         && !member.life.isHeard()
         && (probed.waited() == 0
             || (probed.waited() % Limits.COMPARISON_INTERVAL == 0
-                && (probed.allowance() > 0 || isLineCrowded(member))));
+                && (probed.allowance() > 0 || isLinkCongested(member))));
   }
 
   /**
@@ -246,7 +246,7 @@ final class SilenceRules {
   private static boolean isUnresponsive(Assessment member, Probed probed) {
     boolean isLateAlone =
         probed.aloneFor() >= member.limits.disconnect() + probed.stalled() + probed.allowance()
-            && !isLineCrowded(member);
+            && !isLinkCongested(member);
     return probed.waited() >= member.limits.loneDisconnect() + probed.allowance()
         || (probed.elsewhere().isComparable()
             && (isLateAlone || member.life.healthReply() == HealthReply.NOT_SERVING));
@@ -257,11 +257,11 @@ final class SilenceRules {
    * queue delays or drops the probe. Large requests to the silent member itself are not counted,
    * because the probe already gets extra time for them.
    */
-  private static boolean isLineCrowded(Assessment quiet) {
+  private static boolean isLinkCongested(Assessment quiet) {
     long bytes =
         lateBytes(quiet, UploadLimits.MAX_SMALL_BYTES)
             + quiet.others.stream().mapToLong(other -> lateBytes(other, Long.MAX_VALUE)).sum();
-    return bytes * UploadLimits.SLOWEST_BYTE > UploadLimits.SATURATING_UPLOAD_TIME;
+    return bytes * UploadLimits.SLOWEST_TIME_PER_BYTE > UploadLimits.SATURATING_UPLOAD_TIME;
   }
 
   private static long lateBytes(Assessment member, long maxSize) {

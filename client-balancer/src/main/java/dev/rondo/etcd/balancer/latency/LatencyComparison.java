@@ -121,10 +121,10 @@ public final class LatencyComparison {
    */
   public boolean judge(long now) {
     List<Times> all = times(now);
-    List<Times> inTurn = all.stream().filter(times -> !times.member().isSlow()).toList();
+    List<Times> inRotation = all.stream().filter(times -> !times.member().isSlow()).toList();
     boolean isOpen = false;
     for (Times own : all) {
-      isOpen |= own.member().isSlow() ? judgeSlow(own, all) : judgeInTurn(own, inTurn);
+      isOpen |= own.member().isSlow() ? judgeSlow(own, all) : judgeInRotation(own, inRotation);
     }
     if (!isOpen) {
       probes.keySet().forEach(MemberLatency::markReadsOld);
@@ -136,7 +136,7 @@ public final class LatencyComparison {
    * Evaluates a member that is not marked as slow, and marks it if there is enough evidence.
    * Returns whether more rounds are needed to decide.
    */
-  private boolean judgeInTurn(Times own, List<Times> group) {
+  private boolean judgeInRotation(Times own, List<Times> group) {
     long shortest = best(group, Times::shortestWithReads);
     boolean isDistant = own.shortestWithReads() - shortest > distantMargin(shortest);
     if (rounds < ROUNDS) {

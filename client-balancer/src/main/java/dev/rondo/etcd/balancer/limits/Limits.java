@@ -342,7 +342,7 @@ public record Limits(
    * 250 ms, at most 3 s.
    */
   public long overdueWrite() {
-    return atLeast(farAbove(writeTime) / 4, 3);
+    return atLeast(farAboveAverage(writeTime) / 4, 3);
   }
 
   /**
@@ -356,7 +356,7 @@ public record Limits(
    * @param moves how often the call has already failed over
    */
   public long stuckCall(int moves) {
-    return doubled(farAbove(readTime), moves);
+    return doubled(farAboveAverage(readTime), moves);
   }
 
   /**
@@ -368,7 +368,7 @@ public record Limits(
    *     the cluster may only be slow
    */
   public long lostWrite(int level) {
-    return doubled(wholeTicks(farAbove(readTime) / 4), 2 * level);
+    return doubled(wholeTicks(farAboveAverage(readTime) / 4), 2 * level);
   }
 
   /**
@@ -415,7 +415,7 @@ public record Limits(
    * Returns a time that a normal call should not reach even during an election: ten times the
    * average, and at least one election timeout.
    */
-  private static long farAbove(long average) {
+  private static long farAboveAverage(long average) {
     return max(ELECTION_TIMEOUT, wholeTicks(10 * average));
   }
 
@@ -465,7 +465,7 @@ public record Limits(
      * The transfer time per byte at the slowest bandwidth that the client allows for, 1 Mbit/s. The
      * client assumes this bandwidth until it has measured a higher one.
      */
-    public static final long SLOWEST_BYTE = millis(0.008);
+    public static final long SLOWEST_TIME_PER_BYTE = millis(0.008);
 
     /**
      * The measured bandwidth applies only to requests of up to this many times the size of the
@@ -571,7 +571,7 @@ public record Limits(
      * counts as lost. It gives a write that is merely delayed the time to complete, and grows with
      * the backoff level in the same way as {@link #lostWrite}.
      */
-    public static final long LOST_WRITE_PAUSE = millis(150);
+    public static final long LOST_WRITE_PROBE_DELAY = millis(150);
 
     /**
      * How long the owner of a stream may prepare for a planned failover, for example when the

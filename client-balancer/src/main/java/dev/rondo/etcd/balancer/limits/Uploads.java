@@ -78,8 +78,8 @@ public final class Uploads {
   private synchronized void estimate(Upload upload) {
     double nanosPerByte =
         isMeasured(upload)
-            ? Math.min(measuredNanos / measuredBytes, (double) UploadLimits.SLOWEST_BYTE)
-            : UploadLimits.SLOWEST_BYTE;
+            ? Math.min(measuredNanos / measuredBytes, (double) UploadLimits.SLOWEST_TIME_PER_BYTE)
+            : UploadLimits.SLOWEST_TIME_PER_BYTE;
     long expected = (long) (upload.bytes * nanosPerByte);
     pendingNanos += expected - upload.expectedNanos;
     upload.expectedNanos = expected;
