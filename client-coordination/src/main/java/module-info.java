@@ -1,4 +1,7 @@
-/** See {@link dev.rondo.etcd.coordination}. */
+/**
+ * Distributed locks, leader election, group membership, service discovery and counters on etcd.
+ * Start with {@link dev.rondo.etcd.coordination.CoordinationClient}.
+ */
 module dev.rondo.etcd.coordination {
   requires transitive dev.rondo.etcd.kv;
   requires transitive dev.rondo.etcd.lease;

@@ -16,12 +16,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The outcome of a {@link Contender}, for callers that block and for those that do not.
+ * The caller's handle on one attempt to acquire a lock or a leadership. A {@link Contender} does
+ * the work. This record lets the caller block for the outcome or get it as a future, and turns
+ * failures into the exceptions that the application sees.
  *
- * @param outcome completes in the recipes' tasks; cancelling it ends the attempt
- * @param observed ends when the caller gets the outcome
- * @param operation what is acquired, for messages
- * @param timeout the timeout of the attempt, or of its calls
+ * @param outcome completes in the task loop ({@link Recipes#tasks}); cancelling it stops the
+ *     attempt
+ * @param observed the attempt as call observers see it; it ends when the caller gets the outcome
+ * @param operation what is being acquired, such as "lock", for messages
+ * @param timeout the timeout to report in messages: that of the whole attempt, or the call timeout
+ *     if waiting for other holders has a separate limit
  */
 record Acquisition<H extends HeldLock>(
     CompletableFuture<Optional<H>> outcome,
@@ -29,12 +33,15 @@ record Acquisition<H extends HeldLock>(
     Scheduler scheduler,
     String operation,
     Duration timeout) {
-  /** Waits for the outcome. An interrupt ends the attempt. */
+  /** Waits for the outcome. If the thread is interrupted, this cancels the attempt and throws. */
   Optional<H> await() {
     return observed.endAfter(this::awaitOutcome);
   }
 
-  /** Waits for the outcome. An interrupt only sets the thread's status, once the wait is over. */
+  /**
+   * Waits for the outcome, even if the thread is interrupted. The interrupt flag is restored after
+   * the wait.
+   */
   Optional<H> awaitUninterruptibly() {
     boolean isInterrupted = false;
     while (!outcome.isDone()) {
@@ -55,7 +62,7 @@ record Acquisition<H extends HeldLock>(
       return scheduler.get(outcome);
     } catch (InterruptedException e) {
       outcome.cancel(true);
-      var unused = outcome.thenAccept(Acquisition::release); // if it has just been acquired
+      var unused = outcome.thenAccept(Acquisition::release); // in case it has just succeeded
       Thread.currentThread().interrupt();
       throw failure(Code.CANCELLED, "interrupted", e);
     } catch (ExecutionException e) {
@@ -63,7 +70,7 @@ record Acquisition<H extends HeldLock>(
     }
   }
 
-  /** Returns a future for the application, which completes on its executor. */
+  /** Returns a future for the application, which completes on the executor {@code callbacks}. */
   <T> CompletableFuture<T> future(Function<Optional<H>, T> result, Executor callbacks) {
     return new Delivery<>(observed, outcome, result, Acquisition::release, this::failure)
         .start(callbacks);
@@ -83,7 +90,10 @@ record Acquisition<H extends HeldLock>(
         : failure(Code.CANCELLED, "the attempt was cancelled", cause);
   }
 
-  /** The attempt has left nothing behind, whatever the outcome of its last call was. */
+  /**
+   * Always reports {@code NOT_APPLIED}, even if the last request has an unknown outcome, because a
+   * failed attempt removes its own key.
+   */
   private EtcdException failure(Code code, String detail, Throwable cause) {
     return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, cause);
   }

@@ -12,12 +12,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The operations of {@link CoordinationClient} that call the cluster, without blocking. Locks,
- * elections and counters are made without a call, and have methods such as {@link
- * Lock#acquireAsync}. Safe for use by many threads.
+ * Opens sessions and groups without blocking. Get an instance from {@link
+ * CoordinationClient#async}. Immutable and thread-safe.
  *
- * <p>Futures complete on the executor of the call settings. Cancelling or completing a future
- * cancels its call, or closes what that has opened.
+ * <p>Locks, elections and counters have no methods here, because creating them sends no request to
+ * etcd. They have their own asynchronous methods, such as {@link Lock#acquireAsync}.
+ *
+ * <p>The returned futures complete on the executor of the call settings. If you cancel a future or
+ * complete it yourself, the client cancels the call. If the call has already opened a session or a
+ * group, the client closes it.
  */
 public final class AsyncCoordinationClient {
   private final Recipes recipes;
@@ -28,25 +31,30 @@ public final class AsyncCoordinationClient {
     this.leases = leases;
   }
 
-  /** See {@link CoordinationClient#with(Consumer)}. */
+  /**
+   * Returns a client with modified call settings; see {@link CoordinationClient#with(Consumer)}.
+   */
   public AsyncCoordinationClient with(Consumer<CallSettings.Builder> changes) {
     Objects.requireNonNull(changes, "changes");
     return with(recipes.kv().settings().with(changes));
   }
 
-  /** See {@link CoordinationClient#with(CallSettings)}. */
+  /**
+   * Returns a client with the given call settings; see {@link
+   * CoordinationClient#with(CallSettings)}.
+   */
   public AsyncCoordinationClient with(CallSettings settings) {
     return new AsyncCoordinationClient(recipes.with(settings), leases.with(settings));
   }
 
-  /** See {@link CoordinationClient#session(Duration)}. */
+  /** Opens a session without blocking; see {@link CoordinationClient#session(Duration)}. */
   public CompletableFuture<Session> session(Duration ttl) {
     return session(ttl, Session.margin(ttl));
   }
 
   /**
-   * See {@link CoordinationClient#session(Duration, Duration)}. A margin that is too large for the
-   * granted time to live fails the future.
+   * Opens a session without blocking; see {@link CoordinationClient#session(Duration, Duration)}.
+   * The future fails if {@code margin} is more than a third of the TTL that etcd grants.
    */
   public CompletableFuture<Session> session(Duration ttl, Duration margin) {
     Session.check(ttl, margin);
@@ -56,12 +64,12 @@ public final class AsyncCoordinationClient {
         lease -> lease.close(Duration.ZERO));
   }
 
-  /** See {@link CoordinationClient#group(String)}. */
+  /** Opens a group without blocking; see {@link CoordinationClient#group(String)}. */
   public CompletableFuture<Group> group(String name) {
     return group(name, recipes.sessions().ttl());
   }
 
-  /** See {@link CoordinationClient#group(String, Duration)}. */
+  /** Opens a group without blocking; see {@link CoordinationClient#group(String, Duration)}. */
   public CompletableFuture<Group> group(String name, Duration ttl) {
     Recipes.checkTtl(ttl);
     return open(
@@ -70,10 +78,14 @@ public final class AsyncCoordinationClient {
         KeyCache::close);
   }
 
-  /** Wraps what {@code call} opens, and closes that if the caller does not get it. */
+  /**
+   * Returns a future for the resource that {@code call} opens, converted by {@code wrap}. Closes
+   * the resource if it never reaches the caller.
+   */
   private <R, T> CompletableFuture<T> open(
       CompletableFuture<R> call, Function<R, T> wrap, Consumer<R> close) {
-    // The call is observed by itself, and completes on the application's executor.
+    // The underlying call already reports to the call observers, and already completes on the
+    // application's executor.
     return new Delivery<>(ObservedCall.NONE, call, wrap, close).start(Runnable::run);
   }
 

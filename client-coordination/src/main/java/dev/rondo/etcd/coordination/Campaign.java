@@ -17,16 +17,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A candidate that stands for election until it is closed, and runs a task whenever it leads; see
- * {@link Election#startCampaign(String, LeaderTask)}. Safe for use by many threads.
+ * A process's participation in a leader election, running in the background. A campaign runs your
+ * task each time the process becomes the leader, until you close the campaign. Start one with
+ * {@link Election#startCampaign(String, LeaderTask)}. Thread-safe.
  *
- * <p>It stands again after each loss, failure and outage, and whenever its task has returned or
- * thrown. It pauses for 0.1 seconds before that, and for up to 5 seconds after repeated failures.
- * It warns of each exception of the task, and once of each kind of failure to stand.
+ * <pre>{@code
+ * Election election = coordination.election("cleanup");
+ * try (Campaign campaign = election.startCampaign("10.0.0.7:8080", leadership -> {
+ *   leadership.kv().put("cleanup-owner", "10.0.0.7:8080");
+ *   Thread.sleep(Long.MAX_VALUE); // remains the leader until it is interrupted
+ * })) {
+ *   serve();
+ * } // interrupts the task, waits for it to end, and resigns
+ * }</pre>
  *
- * <p>It also ends when the connection is closed. It ends with a warning when the session that its
- * client {@linkplain CoordinationClient#with(Session) was given} has ended, or when somebody else
- * interrupts its thread.
+ * <p>The process rejoins the election after a lost leadership, a failed request or an etcd outage,
+ * and also after the task has returned or thrown. Before it rejoins, it backs off for 0.1 seconds,
+ * or for up to 5 seconds after repeated failures. Exceptions from the task are logged as warnings.
+ * A failed attempt to become the leader is logged too, unless the previous attempt failed with the
+ * same error code.
+ *
+ * <p>A campaign also stops when the connection is closed. In two more cases, it stops and logs a
+ * warning: when other code interrupts the campaign's thread, and when a session that you passed to
+ * {@link CoordinationClient#with(Session)} has ended.
  */
 public final class Campaign implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
@@ -37,16 +50,19 @@ public final class Campaign implements AutoCloseable {
   private final LeaderTask<?> task;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /** The thread that runs the campaign, or one that has closed it before it began. */
+  /**
+   * The thread that runs the campaign. If the campaign is closed before it starts, this is the
+   * closing thread instead, which keeps {@link #run} from starting.
+   */
   private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();
 
   private volatile boolean isStopped;
-  private volatile CompletableFuture<?> step = new CompletableFuture<>(); // cancelled by a close
-  private volatile @Nullable Leadership leadership; // the last one
+  private volatile CompletableFuture<?> step = new CompletableFuture<>(); // close() cancels it
+  private volatile @Nullable Leadership leadership; // the most recent one; may have ended
 
   // Used by the campaign's thread only.
   private final ElectionBackoff backoff;
-  private @Nullable Code lastFailure; // since the last leadership
+  private @Nullable Code lastFailure; // reset when this process becomes the leader
 
   Campaign(Recipes recipes, String name, String value, LeaderTask<?> task) {
     this.recipes = recipes;
@@ -57,28 +73,37 @@ public final class Campaign implements AutoCloseable {
   }
 
   /**
-   * Returns the current leadership, without a call to etcd; empty unless this candidate leads. Do
-   * not close it: the campaign resigns when the task ends.
+   * Returns the current leadership, or empty if this process is not the leader. Sends no request to
+   * etcd. Do not close the leadership: the campaign resigns when the task ends.
    */
   public Optional<Leadership> leadership() {
     return Optional.ofNullable(leadership).filter(Leadership::isHeld);
   }
 
-  /** Returns whether this campaign goes on: it was not closed, and has not ended by itself. */
+  /**
+   * Returns whether this campaign is still active, as the leader or as a waiting candidate. Returns
+   * false once the campaign has been closed or has stopped by itself.
+   */
   public boolean isRunning() {
     return !isStopped;
   }
 
   /**
-   * Withdraws the candidate. If it leads, this interrupts the task, waits for its end, and only
-   * then resigns. It waits for etcd as {@link Session#close} does. Called by the task itself, it
-   * does not wait. Closing again only waits again.
+   * Withdraws this process from the election. If the process is the leader, this method interrupts
+   * the task, waits for the task to end, and only then resigns. It waits for etcd's confirmation in
+   * the same way as {@link Session#close}. If the task itself calls this method, the method returns
+   * without waiting. Calling it again has no further effect, but waits again.
    *
-   * <p>A task that has called {@code System.exit} cannot clean up, so its leadership ends as a
-   * {@linkplain HeldLock#onLoss loss}, and this waits up to two seconds for the listeners. If a
-   * task still runs after one time to live, a warning shows its stack. The wait goes on then,
-   * unless the calling thread was interrupted before this call. An interrupt during the wait ends
-   * it within half a second. The thread stays interrupted.
+   * <p>If the task is still running after one TTL (time to live), the client logs a warning with
+   * the task's stack trace, and this method continues to wait.
+   *
+   * <p>If the calling thread was interrupted before the call, this method waits for at most one
+   * TTL. If the thread is interrupted during the wait, the method returns within half a second. In
+   * both cases, the interrupt flag stays set.
+   *
+   * <p>A task that has called {@code System.exit} never ends, and cannot clean up. Its leadership
+   * is therefore treated as {@linkplain HeldLock#onLoss lost}, and this method waits up to two
+   * seconds for the {@code onLoss} listeners.
    */
   @Override
   public void close() {
@@ -86,10 +111,14 @@ public final class Campaign implements AutoCloseable {
   }
 
   /**
-   * Closes as {@link #close} does, but waits no longer than {@code timeout}. If the task still runs
-   * then, this process leads until the task ends or the connection is closed.
+   * Closes the campaign like {@link #close}, but waits for at most {@code timeout}. If the task is
+   * still running after that time, this process remains the leader until the task ends or the
+   * connection is closed.
    *
-   * @return whether the campaign has ended
+   * <p>This method is not an overload of {@code close}, because that would make the method
+   * reference in {@code executor.submit(campaign::close)} ambiguous.
+   *
+   * @return true if the campaign has ended, and false if it is still closing
    */
   public boolean closeWithin(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
@@ -97,7 +126,10 @@ public final class Campaign implements AutoCloseable {
     return ended.isDone();
   }
 
-  /** Returns what the caller waits for, which is nothing for the task itself. */
+  /**
+   * Starts closing, and returns the future to wait for. On the campaign's own thread, that future
+   * is already complete, because the task cannot wait for its own end.
+   */
   private CompletableFuture<Void> startClose() {
     CompletableFuture<Void> closed = closeAsync();
     return isOwnThread() ? CompletableFuture.completedFuture(null) : closed;
@@ -113,8 +145,9 @@ public final class Campaign implements AutoCloseable {
   }
 
   /**
-   * Closes as {@link #close} does, without blocking. The future completes on the campaign's thread,
-   * unless that has called {@code System.exit}, and never fails.
+   * Closes the campaign like {@link #close}, but without blocking. The future never fails. It
+   * completes on the campaign's thread, unless the task has called {@code System.exit} on that
+   * thread.
    */
   public CompletableFuture<Void> closeAsync() {
     isStopped = true;
@@ -135,7 +168,7 @@ public final class Campaign implements AutoCloseable {
         await(backoff.pause());
       }
     } catch (CancellationException e) {
-      // by a close
+      // The campaign was closed, which cancels the current step.
     } catch (InterruptedException e) {
       if (!isStopped) {
         reportEnd(
@@ -151,7 +184,9 @@ public final class Campaign implements AutoCloseable {
   }
 
   /**
-   * Closing a session of its own removes the key, even if the put of the key is still under way.
+   * Runs one term: joins the queue, leads, and resigns. Unless the application has supplied a
+   * session, the term has its own session. Closing that session removes the candidate's key even if
+   * the put of the key is still in flight.
    */
   private void standOnce() throws InterruptedException {
     Session given = recipes.sessions().given();
@@ -196,7 +231,10 @@ public final class Campaign implements AutoCloseable {
     }
   }
 
-  /** Waits for etcd only once: a session of its own takes the key with it. */
+  /**
+   * Gives up the leadership. If the term has its own session, this waits only for the session to
+   * close and not also for the key's deletion, because revoking the lease deletes the key anyway.
+   */
   private void resign(Leadership won) {
     if (recipes.sessions().given() == null) {
       won.awaitLossListeners();
@@ -207,12 +245,15 @@ public final class Campaign implements AutoCloseable {
     }
   }
 
-  /** Does what the campaign's thread cannot, because it never returns from {@code System.exit}. */
+  /**
+   * Resigns and ends the campaign on behalf of the campaign's thread, which has called {@code
+   * System.exit} and will never return.
+   */
   private void endAfterExit(Leadership won) {
     isStopped = true;
     CompletableFuture<Void> released = won.abandon();
     resign(won);
-    if (recipes.sessions().given() != null) { // otherwise the key has gone with the session
+    if (recipes.sessions().given() != null) { // otherwise closing the session has deleted the key
       recipes.scheduler().closeWait().await(released, Contender.LONGEST);
     }
     ended.complete(null);
@@ -251,7 +292,8 @@ public final class Campaign implements AutoCloseable {
       if (next.cancel(true) || next.isCompletedExceptionally()) {
         throw e;
       }
-      Thread.currentThread().interrupt(); // for the next step, because this result has to be closed
+      // left to the next step, so that the caller can close this result
+      Thread.currentThread().interrupt();
       return next.join();
     }
   }

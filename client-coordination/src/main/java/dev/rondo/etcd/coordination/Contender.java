@@ -33,16 +33,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to acquire a lock, a permit or the leadership, from joining the queue to leaving it.
- * Its state is used in the recipes' tasks only.
+ * One attempt to acquire a lock, a semaphore permit or a leadership. All mutable state is confined
+ * to the task loop ({@link Recipes#tasks}).
  *
- * <p>The contender puts a key of its own, and holds as soon as few enough keys are older. Until
- * then it watches the newest of those, so that a release wakes up one contender and not all.
+ * <p>The contender joins the lock's queue by putting its own key. It holds the lock as soon as
+ * there are fewer older keys than permits. Until then, it waits for older keys to be deleted. With
+ * a single permit, it watches only the key directly ahead of its own, so that a release wakes up
+ * one contender instead of all of them. If the attempt fails, the contender removes its key again.
  *
- * @param <H> what the contender gets
+ * @param <H> the handle that a successful attempt returns
  */
 final class Contender<H extends HeldLock> {
-  /** The longest timeout of a call. */
+  /** The longest timeout that a call may have. Also used where a wait should have no time limit. */
   static final Duration LONGEST = Duration.ofDays(365);
 
   static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
@@ -54,15 +56,19 @@ final class Contender<H extends HeldLock> {
   private final Backoff joinBackoff;
   private final Function<QueueKey, H> hold;
 
-  /** What became of the attempt; empty if others still hold when its wait is over. */
+  /**
+   * The result of the attempt. It is empty if others still hold the lock when the allowed wait is
+   * over.
+   */
   private final CompletableFuture<Optional<H>> outcome = new CompletableFuture<>();
 
   private final KeyWatches watches = new KeyWatches();
-  private final CompletableFuture<Void> left = new CompletableFuture<>(); // no key is to be removed
-  private @Nullable QueueKey key; // from when there is a session until giveUp()
-  private CompletableFuture<?> call = CompletableFuture.completedFuture(null); // the last one
-  private CompletableFuture<?> joined = call; // when the last put of the key has been handled
-  private final Set<Bytes> awaited = new LinkedHashSet<>(); // older keys, of which one must go
+  // completes after clean-up
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
+  private @Nullable QueueKey key; // null before there is a session, and after giveUp()
+  private CompletableFuture<?> call = CompletableFuture.completedFuture(null); // the latest call
+  private CompletableFuture<?> joined = call; // completes once the latest put has been handled
+  private final Set<Bytes> awaited = new LinkedHashSet<>(); // older keys being waited for
   private boolean isHolding;
 
   private Contender(
@@ -78,7 +84,7 @@ final class Contender<H extends HeldLock> {
   /**
    * Starts an attempt.
    *
-   * @param hold makes what the contender gets
+   * @param hold creates the handle once the lock has been acquired
    */
   static <H extends HeldLock> Acquisition<H> start(
       Recipes recipes, QueueRole role, ContenderTimer timer, Function<QueueKey, H> hold) {
@@ -94,7 +100,11 @@ final class Contender<H extends HeldLock> {
         timer.callersTimeout());
   }
 
-  /** Runs on the thread that ends the attempt, which may close the connection next. */
+  /**
+   * After a failure, makes closing the connection wait for the removal of the key. This runs on the
+   * thread that ends the attempt rather than in the task loop, because that thread may close the
+   * connection right afterwards.
+   */
   private void trackLeaving(@Nullable Throwable failure) {
     if (failure != null) {
       var unused = recipes.scheduler().closeWait().track(left);
@@ -107,7 +117,10 @@ final class Contender<H extends HeldLock> {
     openSession();
   }
 
-  /** Says what the contender waits for: the cluster, or a key, so that its owner can be found. */
+  /**
+   * Fails the attempt with a message that says what the contender was waiting for: either the
+   * cluster, or another contender's key, from which the user can identify that contender.
+   */
   private void timeOut() {
     fail(new TimeoutException(recipes.connection().outageReason().orElseGet(this::awaitedKey)));
   }
@@ -164,9 +177,10 @@ final class Contender<H extends HeldLock> {
   }
 
   /**
-   * Puts the key. The get comes first, so that it finds the older keys only.
+   * Joins the queue by putting the contender's key. The transaction reads the queue before the put,
+   * so that the result contains only older keys.
    *
-   * @param onlyIfFree whether to put the key only if there is no other
+   * @param onlyIfFree whether to put the key only if no competing key exists
    */
   private void join(QueueKey own, boolean onlyIfFree) {
     if (outcome.isDone()) {
@@ -199,46 +213,56 @@ final class Contender<H extends HeldLock> {
   }
 
   private void notJoined(QueueKey own, Throwable failure, boolean onlyIfFree) {
-    if (failure instanceof CancellationException) { // by leave()
+    if (failure instanceof CancellationException) { // cancelled by leave()
       own.mayAppearLater();
     } else if (failure instanceof OutcomeUnknownException known && isFinalAnswer(known.code())) {
       own.mayExist();
       fail(failure);
     } else if (failure instanceof OutcomeUnknownException) {
       own.mayAppearLater();
-      later(joinBackoff.next(), () -> join(own, onlyIfFree)); // finds the key if it was put
+      // finds the key if the put was applied
+      later(joinBackoff.next(), () -> join(own, onlyIfFree));
     } else {
       if (failure instanceof EtcdException known && known.code() == Code.LEASE_NOT_FOUND) {
-        own.session().end(Session.LEASE_GONE); // earlier than its next renewal would
+        own.session().end(Session.LEASE_GONE); // without waiting for a renewal to notice
       } else if (failure instanceof EtcdException known
           && known.code().category() == Code.Category.RETRY_LATER) {
-        own.mayExist(); // a proxy may have sent the request before the try that was refused
+        own.mayExist(); // a proxy may have retried, and an earlier attempt may have been applied
       }
       fail(failure);
     }
   }
 
-  /** Returns whether the server is done with the request, and would answer the next one alike. */
+  /**
+   * Returns whether this error means that the server has finished processing the request, and that
+   * a retry would fail in the same way.
+   */
   private static boolean isFinalAnswer(Code code) {
     return code == Code.NO_SPACE
         || code == Code.RESPONSE_TOO_LARGE
         || code == Code.PERMISSION_DENIED;
   }
 
-  /** The key exists, put by an earlier attempt of the call, or others hold. */
+  /**
+   * Handles a join transaction whose condition was false. Either an earlier attempt has already put
+   * this contender's key, or the key was to be put only if the lock is free and other keys exist.
+   */
   private void refused(QueueKey own, TxnResult result) {
     List<KeyValue> existing = result.get(1).kvs();
     if (!existing.isEmpty()) {
       own.created(existing.get(0).createRevision());
       check(own);
     } else if (role.queue(result.get(0).kvs()).isEmpty()) {
-      join(own, false); // only names below this one are in use
+      join(own, false); // the keys under the prefix are not contenders for this lock
     } else {
       outcome.complete(Optional.empty());
     }
   }
 
-  /** Reads whether the key still exists, and which keys are older. */
+  /**
+   * Reads the queue again, to see whether this contender's key still exists and which keys are
+   * ahead of it.
+   */
   private void check(QueueKey own) {
     Revision before = Revision.of(own.created().value() - 1);
     CompletableFuture<TxnResult> reading =
@@ -297,7 +321,10 @@ final class Contender<H extends HeldLock> {
     }
   }
 
-  /** Removes the key first, so that the caller's next attempt does not take it for a holder's. */
+  /**
+   * Completes the attempt with an empty result. The key is removed first, because the caller's next
+   * attempt would otherwise mistake it for another holder's key.
+   */
   private void giveUp(QueueKey own) {
     key = null;
     CompletableFuture<Void> removed = new CompletableFuture<>();
@@ -316,7 +343,10 @@ final class Contender<H extends HeldLock> {
     }
   }
 
-  /** Watches the own key, and those of which one must go. */
+  /**
+   * Waits for this contender's turn by watching the older keys. Also watches the contender's own
+   * key, in case somebody deletes it.
+   */
   private void await(QueueKey own, List<KeyValue> older, Revision from) {
     Bytes newest = older.get(older.size() - 1).key();
     boolean isExclusive = role.permits() == 1;
@@ -331,7 +361,10 @@ final class Contender<H extends HeldLock> {
     watch(own, KeyRange.key(own.key()), from, deleted -> true);
   }
 
-  /** Checks the queue again after a deletion for which {@code isEnough} returns true. */
+  /**
+   * Watches {@code range}, and reads the queue again when a key is deleted for which {@code
+   * isEnough} returns true.
+   */
   private void watch(QueueKey own, KeyRange range, Revision from, Predicate<Bytes> isEnough) {
     watches.add(
         kv(),
@@ -341,7 +374,11 @@ final class Contender<H extends HeldLock> {
         cause -> wakeUp(own));
   }
 
-  /** Also follows a wait that is over: a silent watch does not prove that others still hold. */
+  /**
+   * Stops watching and reads the queue again. This also runs when the allowed wait is over, because
+   * a watch without events does not prove that others still hold the lock: a watch is just as
+   * silent during an outage.
+   */
   private void wakeUp(QueueKey own) {
     watches.close();
     timer.endWait(this::timeOut);
@@ -352,7 +389,7 @@ final class Contender<H extends HeldLock> {
     outcome.completeExceptionally(failure);
   }
 
-  /** The attempt has succeeded, failed or was given up. */
+  /** Cleans up after the attempt has succeeded, failed or been cancelled. */
   private void ended() {
     timer.stop();
     watches.close();
@@ -364,8 +401,10 @@ final class Contender<H extends HeldLock> {
   }
 
   /**
-   * Removes the key. A put in flight gets the time of a call for its response, because without one
-   * the key has to be watched for until the session ends.
+   * Removes the key after an unsuccessful attempt. If the put of the key is still in flight, this
+   * first waits up to one call timeout for the response. Without a response, the put could be
+   * applied at any later time, so the client would have to watch for the key until the session
+   * ends.
    */
   private void leave(QueueKey own) {
     Timer limit = recipes.tasks().after(recipes.kv().settings().timeout(), () -> call.cancel(true));

@@ -10,15 +10,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time limits of a {@link Contender}, which in turn calls etcd and waits for others. Either one
- * timeout covers both, or the wait has a limit of its own and the timeout starts again after each
- * wait. Once created, it is used in the recipes' tasks only.
+ * Enforces the time limits of a {@link Contender}, which alternates between calling etcd and
+ * waiting for other holders. There are two modes:
+ *
+ * <ul>
+ *   <li>For {@code acquire}, a single timeout covers both the calls and the waiting.
+ *   <li>For {@code tryAcquire}, the waiting has its own limit. The timeout covers only the calls,
+ *       and restarts after each wait.
+ * </ul>
+ *
+ * <p>After construction, a timer is used only in the task loop ({@link Recipes#tasks}).
  */
 final class ContenderTimer {
   private final TaskLoop tasks;
   private final Duration timeout;
   private final Duration callersTimeout;
-  private final @Nullable Duration wait; // null if the timeout covers it
+  private final @Nullable Duration wait; // null if the timeout also covers the waiting
   private final long start;
   private long deadline;
   private @Nullable Timer timer;
@@ -32,12 +39,18 @@ final class ContenderTimer {
     this.deadline = start + timeout.toNanos();
   }
 
-  /** Returns the limits of an attempt that fails after this time, whatever it waits for. */
+  /**
+   * Returns a timer with a single timeout, which covers both the calls and the wait for other
+   * holders.
+   */
   static ContenderTimer ofTimeout(Recipes recipes, Duration timeout) {
     return new ContenderTimer(recipes, checked("timeout", timeout), null);
   }
 
-  /** Returns the limits of an attempt whose calls have a timeout apart from the wait. */
+  /**
+   * Returns a timer with separate limits: {@code wait} for other holders, and {@code timeout} for
+   * the calls.
+   */
   static ContenderTimer ofWait(Recipes recipes, Duration wait, Duration timeout) {
     return new ContenderTimer(recipes, timeout, checked("wait", wait));
   }
@@ -51,12 +64,18 @@ final class ContenderTimer {
     return time;
   }
 
-  /** Returns the timeout for messages. A repeated attempt has only the rest of it. */
+  /**
+   * Returns the timeout as the caller set it, for messages. The actual timeout may be shorter,
+   * because a repeated attempt gets only the remaining time.
+   */
   Duration callersTimeout() {
     return callersTimeout;
   }
 
-  /** Returns whether other holders can be the reason for a timeout. */
+  /**
+   * Returns whether the timeout includes the wait for other holders, so that they can be the cause
+   * of a timeout.
+   */
   boolean timeoutCoversWait() {
     return wait == null;
   }
@@ -74,7 +93,10 @@ final class ContenderTimer {
     runAt(deadline, onTimeout);
   }
 
-  /** The contender begins to wait for others. */
+  /**
+   * Called when the contender starts to wait for other holders. If that wait has its own limit, the
+   * limit replaces the timeout until {@link #endWait}.
+   */
   void beginWait(Runnable onWaitOver) {
     if (wait != null) {
       deadline = now() + timeout.toNanos(); // for creating the watches
@@ -82,7 +104,10 @@ final class ContenderTimer {
     }
   }
 
-  /** The contender calls etcd again. */
+  /**
+   * Called when the contender stops waiting and calls etcd again. If the wait has its own limit,
+   * this restarts the timeout.
+   */
   void endWait(Runnable onTimeout) {
     if (wait != null) {
       deadline = now() + timeout.toNanos();

@@ -16,7 +16,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Locks, elections, groups, service registries and counters. Safe for use by many threads.
+ * The entry point for distributed locks, leader election, group membership, service discovery and
+ * counters. Get an instance from {@code Etcd.coordination()}, or create one with {@link #over}.
+ * Immutable and thread-safe. There is nothing to close.
  *
  * <pre>{@code
  * CoordinationClient coordination = CoordinationClient.over(connection);
@@ -25,10 +27,15 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>Locks and elections use the keys below {@code name/}, as Go's {@code concurrency} package and
- * {@code etcdctl lock} do, so that all of them exclude each other. A lock, a semaphore and an
- * election need different names. Keep your own keys elsewhere: Go and {@code etcdctl} wait for
- * every key below {@code name/}.
+ * <p>Locks and leaderships are kept alive by a {@link Session}: a lease that the client opens when
+ * it is needed, and renews in the background. If the process crashes, the lease expires after its
+ * {@linkplain #withTtl TTL} (time to live), and another process can take over.
+ *
+ * <p>A lock or an election stores its keys under the prefix {@code name/}. The {@code concurrency}
+ * package of etcd's Go client and {@code etcdctl lock} use the same layout, so they can share a
+ * lock with this client. Because locks, semaphores and elections all use this layout, give them
+ * different names. Do not store your own keys under {@code name/}: the Go client and {@code
+ * etcdctl} would wait for those keys to be deleted.
  */
 public final class CoordinationClient {
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -41,7 +48,10 @@ public final class CoordinationClient {
     this.leases = leases;
   }
 
-  /** Returns a client that uses {@code connection}. The caller closes the connection. */
+  /**
+   * Creates a client that uses {@code connection}. The caller remains responsible for closing the
+   * connection.
+   */
   public static CoordinationClient over(Connection connection) {
     Objects.requireNonNull(connection, "connection");
     TaskLoop tasks = TaskLoop.onPool(Scheduler.of(connection));
@@ -67,29 +77,35 @@ public final class CoordinationClient {
   }
 
   /**
-   * Returns a client whose locks, elections, group members and service registrations have this time
-   * to live. It is how long others wait for a process that has crashed.
+   * Returns a client whose locks, elections, group members and service registrations use the given
+   * TTL (time to live). The TTL determines how long other processes have to wait after this process
+   * has crashed. It does not limit how long you can hold a lock.
    *
-   * <p>There is nothing to close. Locks and elections share one session for each time to live,
-   * which is opened when it is needed, and given up when it has been idle for 30 to 60 seconds.
+   * <p>There is nothing to close. Locks and elections with the same TTL share one session. The
+   * client opens that session when it is needed, and ends it after it has been idle for 30 to 60
+   * seconds. The returned client does not use a session that was set with {@link #with(Session)}.
    *
-   * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
+   * @param ttl at least one second; rounded up to whole seconds, and etcd may grant a longer TTL
    */
   public CoordinationClient withTtl(Duration ttl) {
     Recipes.checkTtl(ttl);
     return new CoordinationClient(recipes.with(recipes.sessions().withTtl(ttl, leases)), leases);
   }
 
-  /** Returns the time to live that {@link #withTtl} has set; 10 seconds by default. */
+  /**
+   * Returns the TTL (time to live) that was set with {@link #withTtl}. The default is 10 seconds.
+   */
   public Duration ttl() {
     return recipes.sessions().ttl();
   }
 
   /**
-   * Returns a client whose locks and elections say who holds them. {@link Lock#holders} returns the
-   * name, and the key of each contender ends with it.
+   * Returns a client that labels its locks and elections with a holder name, so that other
+   * processes can see who holds them. The name is appended to each key that the client puts for a
+   * lock or an election, and {@link Lock#holders} returns it.
    *
-   * @param name such as that of the host; 1 to 128 characters, and no slashes or control characters
+   * @param name for example the host name; 1 to 128 characters, without slashes or control
+   *     characters
    */
   public CoordinationClient withHolderName(String name) {
     QueueRole.checkHolderName(name);
@@ -97,7 +113,9 @@ public final class CoordinationClient {
   }
 
   /**
-   * Returns a client whose locks and elections use {@code session}.
+   * Returns a client whose locks and elections use {@code session} instead of a shared session. The
+   * caller remains responsible for closing the session, and the client does not replace it when it
+   * ends.
    *
    * @throws IllegalArgumentException if the session belongs to another connection
    */
@@ -109,16 +127,22 @@ public final class CoordinationClient {
     return new CoordinationClient(recipes.with(recipes.sessions().with(session)), leases);
   }
 
-  /** Returns a client with changed call settings; see {@link #with(CallSettings)}. */
+  /**
+   * Returns a client whose call settings are the current settings with {@code changes} applied; see
+   * {@link #with(CallSettings)}.
+   */
   public CoordinationClient with(Consumer<CallSettings.Builder> changes) {
     Objects.requireNonNull(changes, "changes");
     return with(recipes.kv().settings().with(changes));
   }
 
   /**
-   * Returns a client with these call settings in place of all current ones. It shares the session
-   * of this one, which keeps its settings. The wait for a lock or an election has a timeout of its
-   * own, and {@code idempotent} concerns only the writes of {@link HeldLock#kv}.
+   * Returns a client that uses {@code settings} instead of all current call settings. The new
+   * client shares this client's session, and the settings of that session do not change.
+   *
+   * <p>{@link Lock#acquire} and {@link Election#campaign} use the timeout that you pass to them
+   * instead of the call timeout. The setting {@code idempotent} affects only your writes through
+   * {@link HeldLock#kv}.
    */
   public CoordinationClient with(CallSettings settings) {
     return new CoordinationClient(recipes.with(settings), leases.with(settings));
@@ -129,17 +153,23 @@ public final class CoordinationClient {
     return new AsyncCoordinationClient(recipes, leases);
   }
 
-  /** Opens a session that ends a tenth of its time to live before its lease can expire. */
+  /**
+   * Opens a session with the default margin, which is a tenth of the TTL; see {@link
+   * #session(Duration, Duration)}.
+   */
   public Session session(Duration ttl) {
     return session(ttl, Session.margin(ttl));
   }
 
   /**
-   * Opens a session.
+   * Opens a session, and blocks until etcd has granted its lease. Pass the session to {@link
+   * #with(Session)} to use it for locks and elections, and close it when you are done.
    *
-   * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
-   * @param margin how long before its lease can expire the session ends, so that its holder has
-   *     time to stop; at most a third of the time to live
+   * @param ttl the time to live of the lease; at least one second. It is rounded up to whole
+   *     seconds, and etcd may grant a longer TTL
+   * @param margin how much time lock holders get to stop their work. If the lease cannot be
+   *     renewed, the session ends this long before the lease can expire in etcd. From zero to a
+   *     third of the TTL
    */
   public Session session(Duration ttl, Duration margin) {
     Session.check(ttl, margin);
@@ -165,57 +195,65 @@ public final class CoordinationClient {
   }
 
   /**
-   * Returns an exclusive lock. It is also the lock for writers, if there are readers: see {@link
-   * #readLock}.
+   * Returns the exclusive lock with this name, without acquiring it. This lock also serves as the
+   * write lock for the {@link #readLock} with the same name.
    */
   public Lock lock(String name) {
     return new Lock(recipes, new QueueRole("lock", name, 1, false, Bytes.EMPTY));
   }
 
   /**
-   * Returns {@link #lock} as a reentrant {@link java.util.concurrent.locks.Lock}. Keep it: each
-   * call returns a new object, and a thread that locks two of the same name waits for itself.
+   * Returns the exclusive {@link #lock} with this name as a reentrant {@link
+   * java.util.concurrent.locks.Lock}. Keep the result and share it between your threads. Each call
+   * returns a new object, and reentrancy works only within one object, so a thread that locks two
+   * objects with the same name waits for itself.
    */
   public FencedLock reentrantLock(String name) {
     return new FencedLock(recipes, lock(name));
   }
 
   /**
-   * Returns a lock that many readers hold at a time, but never together with a holder of {@link
-   * #lock} with the same name.
+   * Returns the read lock with this name, without acquiring it. Any number of readers can hold it
+   * at the same time, but never while a writer holds the exclusive {@link #lock} with the same
+   * name.
    */
   public Lock readLock(String name) {
     return new Lock(recipes, new QueueRole("read lock", name, 1, true, Bytes.EMPTY));
   }
 
   /**
-   * Returns a lock that several processes hold at a time.
+   * Returns a distributed semaphore: a lock that can have up to {@code permits} holders at the same
+   * time. Each acquisition takes one permit.
    *
-   * @param permits how many; others must use the same number, and a contender that does not fails
-   *     with {@code FAILED_PRECONDITION}
+   * @param permits at least 1. All processes must use the same number; an acquisition whose number
+   *     differs from that of the current holders fails with {@code FAILED_PRECONDITION}
    */
   public Lock semaphore(String name, int permits) {
     return new Lock(recipes, QueueRole.semaphore(name, permits));
   }
 
-  /** Returns an election. */
+  /**
+   * Returns the leader election with this name. This sends no request, and does not make this
+   * process a candidate.
+   */
   public Election election(String name) {
     return new Election(recipes, name);
   }
 
   /**
-   * Follows the members of a group, and blocks until they are known. A member that ends without
-   * leaving disappears after this client's {@linkplain #ttl time to live}. The caller closes the
-   * group.
+   * Opens a group, and blocks until its current members have been loaded. The group then watches
+   * for changes until you close it. If this process joins the group and crashes, it stays listed
+   * until this client's {@linkplain #ttl TTL} has passed.
    */
   public Group group(String name) {
     return group(name, ttl());
   }
 
   /**
-   * Does the same as {@link #group(String)} with another time to live for members.
+   * Opens a group like {@link #group(String)}, with a different TTL for the members that join
+   * through it.
    *
-   * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
+   * @param ttl at least one second; rounded up to whole seconds, and etcd may grant a longer TTL
    */
   public Group group(String name, Duration ttl) {
     Recipes.checkTtl(ttl);
@@ -223,11 +261,12 @@ public final class CoordinationClient {
   }
 
   /**
-   * Returns a registry of services, with this client's {@linkplain #ttl time to live}.
+   * Returns a service registry for service discovery. Its registrations use this client's
+   * {@linkplain #ttl TTL}.
    *
-   * @param root the prefix of its keys, such as {@code services/}; a missing slash is added, unless
-   *     the root is empty
-   * @param codec converts the values of the instances
+   * @param root the prefix of all keys in the registry, such as {@code services/}. A trailing slash
+   *     is added if it is missing, unless the root is empty
+   * @param codec encodes and decodes the value of each instance, such as its address
    */
   public <T> ServiceRegistry<T> registry(String root, Codec<T> codec) {
     Objects.requireNonNull(root, "root");
@@ -237,7 +276,10 @@ public final class CoordinationClient {
         new RegistryContext<>(recipes.connection(), recipes.kv(), leases, prefix, codec), ttl());
   }
 
-  /** Returns a counter. Keep it: it remembers the ids that it has reserved. */
+  /**
+   * Returns the distributed counter that is stored in the key {@code name}. Keep and reuse the
+   * result, because the IDs that {@link Counter#next(int)} reserves belong to that object.
+   */
   public Counter counter(String name) {
     return new Counter(recipes, name);
   }

@@ -24,8 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number that processes share. It begins with 0, and its key has it in decimal digits. Safe for
- * use by many threads.
+ * A distributed counter: a number in etcd that several processes can change safely, for example to
+ * generate unique IDs. A counter starts at 0, and is stored in decimal digits in a single key.
+ * Thread-safe.
  *
  * <pre>{@code
  * Counter orders = coordination.counter("orders/last-id");
@@ -35,14 +36,17 @@ import org.jspecify.annotations.Nullable;
 public final class Counter {
   private static final String OPERATION = "counter";
 
-  /** A change that was not made yet. */
+  /** A requested addition that has not completed yet. */
   private record Addition(long change, ObservedCall observed, CompletableFuture<Long> sum) {}
 
-  /** The key as it was last seen. */
+  /** The last known state of the counter's key. */
   private record Known(Revision revision, Bytes value, long number) {
     static final Known MISSING = new Known(Revision.NONE, Bytes.EMPTY, 0);
 
-    /** The revision alone would not do: a store that was restored uses revisions again. */
+    /**
+     * Starts a transaction that succeeds only if the key is still in this state. It compares the
+     * value as well as the revision, because etcd reuses revisions after a restore from a backup.
+     */
     Txn whenUnchanged(Bytes key) {
       Compare sameRevision = Compare.modRevision(key).isEqualTo(revision);
       return equals(MISSING)
@@ -54,13 +58,14 @@ public final class Counter {
   private final Recipes recipes;
   private final Bytes key;
 
-  // Used by the recipes' tasks only.
-  private final Queue<Addition> additions = new ArrayDeque<>(); // one at a time: they conflict
+  // Confined to the task loop. Additions run one at a time, because they would conflict with each
+  // other.
+  private final Queue<Addition> additions = new ArrayDeque<>();
   private Known known = Known.MISSING;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private long nextId; // of the reserved block; guarded by the lock
-  private long endId; // guarded by the lock
+  private long nextId; // next unused ID of the reserved block; guarded by lock
+  private long endId; // exclusive end of the reserved block; guarded by lock
 
   Counter(Recipes recipes, String name) {
     Recipes.checkName(name);
@@ -68,17 +73,19 @@ public final class Counter {
     this.key = Bytes.utf8(name);
   }
 
-  /** Returns the current number. */
+  /** Reads the current value from etcd. Returns 0 if the counter's key does not exist. */
   public long get() {
     return recipes.kv().with(this::asStep).get(key).map(Counter::number).orElse(0L);
   }
 
   /**
-   * Adds {@code change}, which may be negative, and returns the sum. Behind a proxy that retries
-   * calls, it may be added twice unless the call settings say {@code exactlyOnce}.
+   * Atomically adds {@code change}, which may be negative, and returns the new value. A proxy that
+   * retries requests can cause the addition to be applied twice, unless the call setting {@code
+   * exactlyOnce} is enabled.
    *
-   * @throws EtcdException as {@link KvClient#put(Bytes, Bytes)} does
-   * @throws ArithmeticException if the sum would overflow; nothing changes then
+   * @throws EtcdException in the same cases as {@link KvClient#put(Bytes, Bytes)}
+   * @throws ArithmeticException if the new value would overflow a {@code long}; the counter is then
+   *     unchanged
    */
   public long add(long change) {
     ObservedCall observed = recipes.startObserved(OPERATION);
@@ -86,8 +93,8 @@ public final class Counter {
   }
 
   /**
-   * Does the same as {@link #add} without blocking. Cancelling or completing the future drops the
-   * addition, unless it has been sent.
+   * Adds {@code change} like {@link #add}, but without blocking. If you cancel the future or
+   * complete it yourself, the addition is dropped, unless it has already been sent to etcd.
    */
   public CompletableFuture<Long> addAsync(long change) {
     ObservedCall observed = recipes.startObserved(OPERATION);
@@ -123,7 +130,7 @@ public final class Counter {
       return;
     }
     Bytes value = Codec.int64().encode(sum);
-    // etcd refuses to keep the lease of a key that does not exist.
+    // Keep the key's lease, if any. etcd rejects ignoreLease for a key that does not exist.
     Op put =
         known.equals(Known.MISSING)
             ? Op.put(key, value)
@@ -136,7 +143,7 @@ public final class Counter {
             .whenComplete(
                 (result, failure) -> {
                   if (failure instanceof ResultLostException lost && !lost.succeeded()) {
-                    makeNext(); // nothing was added
+                    makeNext(); // nothing was added, so it is safe to retry
                   } else if (failure != null) {
                     finish(null, failure);
                   } else {
@@ -162,7 +169,7 @@ public final class Counter {
               .findAny()
               .orElse(Known.MISSING);
       makeNext();
-    } catch (EtcdException e) { // not a number
+    } catch (EtcdException e) { // the stored value is not a number
       finish(null, e);
     }
   }
@@ -172,24 +179,27 @@ public final class Counter {
     if (failure == null) {
       finished.complete(sum);
     } else {
-      known = Known.MISSING; // reads the number again
+      known = Known.MISSING; // makes the next addition read the value again
       finished.completeExceptionally(failure);
     }
     makeNext();
   }
 
-  /** Adds one, and returns the sum. */
+  /** Adds 1 and returns the new value. Each call updates the counter in etcd; see {@link #add}. */
   public long next() {
     return add(1);
   }
 
   /**
-   * Returns an id that no other call returns, in any process. To save calls, this object reserves
-   * {@code block} ids at a time, so that ids are not in the order of the calls, and those that are
-   * left when the process ends are never used. Copies of a process image share the ids that were
-   * left when it was taken.
+   * Returns an ID that is unique across all processes that use this counter. To save requests, this
+   * object reserves {@code block} IDs with one update, and then hands them out locally. IDs are
+   * therefore not ordered across processes, and IDs that are still reserved when the process ends
+   * are never used.
    *
-   * @param block at least 1
+   * <p>Processes that start from one memory image (CRaC, SnapStart or a cloned VM) all return the
+   * IDs that were still reserved when the image was taken.
+   *
+   * @param block how many IDs to reserve when none are left; at least 1
    */
   public long next(int block) {
     if (block < 1) {
@@ -207,7 +217,10 @@ public final class Counter {
     }
   }
 
-  /** A block that was reserved by a call with an unknown outcome is never used. */
+  /**
+   * Reserves a block of IDs, and returns its last ID. Retrying after an unknown outcome is safe: if
+   * the earlier call did reserve a block, that block is simply never used.
+   */
   private long reserve(int block) {
     Backoff backoff = new Backoff(recipes.scheduler());
     while (true) {

@@ -12,8 +12,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the result of a call to the application, on its executor. If the application has cancelled
- * or completed its future before, the call is cancelled, or its result closed.
+ * Passes the result of an internal call to the application's future, on the application's executor.
+ * If the application cancels or completes its future first, this class cancels the call. If the
+ * call has already produced a result, such as a held lock, this class closes the result so that it
+ * does not leak.
  */
 final class Delivery<R, T> {
   private final ObservedCall observed;
@@ -27,16 +29,21 @@ final class Delivery<R, T> {
   /**
    * Creates a delivery.
    *
-   * @param observed ends with the application's future
-   * @param convert makes what the application gets; if it throws, the future fails
-   * @param close does not block, and may be called twice
+   * @param observed the call as call observers see it; it ends when the application's future
+   *     completes
+   * @param convert converts the result for the application; if it throws, the future fails
+   * @param close closes a result that the application does not get; must not block, and may be
+   *     called twice
    */
   Delivery(
       ObservedCall observed, CompletableFuture<R> call, Function<R, T> convert, Consumer<R> close) {
     this(observed, call, convert, close, UnaryOperator.identity());
   }
 
-  /** Creates a delivery whose future fails with what {@code explain} makes of a failure. */
+  /**
+   * Creates a delivery that converts each failure with {@code explain} before the application sees
+   * it.
+   */
   Delivery(
       ObservedCall observed,
       CompletableFuture<R> call,
@@ -50,14 +57,14 @@ final class Delivery<R, T> {
     this.close = close;
   }
 
-  /** Returns the application's future. */
+  /** Starts waiting for the call, and returns the future for the application. */
   CompletableFuture<T> start(Executor callbacks) {
     CompletableFuture<?> unused =
         call.whenCompleteAsync(this::offer, observed.inContext(callbacks));
     unused =
         future.whenComplete(
             (result, failure) -> {
-              if (!isOffered) { // at once, because the executor may be busy
+              if (!isOffered) { // the caller gave up; act now, because the executor may be busy
                 if (observed.isOpen()) {
                   observed.end(explain.apply(gaveUp()));
                 }

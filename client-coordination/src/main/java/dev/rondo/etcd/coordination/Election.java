@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects one leader among processes. Safe for use by many threads.
+ * A leader election, which chooses one of several processes to do a job. Get an instance from
+ * {@link CoordinationClient#election}. Immutable and thread-safe.
  *
  * <pre>{@code
  * coordination
@@ -31,8 +32,21 @@ import org.slf4j.LoggerFactory;
  *     .leadRepeatedly("10.0.0.7:8080", leadership -> runSchedulerUntilInterrupted(leadership.kv()));
  * }</pre>
  *
- * <p>Candidates lead in the order in which they came. The keys are those of Go's {@code
- * concurrency} package and of {@code etcdctl elect}.
+ * <p>There are four ways to become a candidate:
+ *
+ * <ul>
+ *   <li>{@link #startCampaign(String, LeaderTask) startCampaign} runs a task on a background thread
+ *       each time this process becomes the leader.
+ *   <li>{@link #leadRepeatedly} runs a task on the calling thread, and rejoins the election if the
+ *       leadership is lost.
+ *   <li>{@link #lead} runs a task once on the calling thread.
+ *   <li>{@link #campaign} only waits for the leadership, and leaves the rest to you.
+ * </ul>
+ *
+ * <p>Candidates become the leader in the order in which they joined. A {@link Leadership} is a kind
+ * of lock, so it can be lost while the leader is still working; see {@link HeldLock}. The keys are
+ * compatible with {@code etcdctl elect} and with the {@code concurrency} package of etcd's Go
+ * client.
  */
 public final class Election {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
@@ -58,24 +72,28 @@ public final class Election {
   }
 
   /**
-   * Waits until this candidate leads.
+   * Joins the election, and blocks until this process is the leader. Close the result to resign.
    *
-   * @param value what others see of the leader, such as its address
-   * @throws EtcdException as {@link Lock#acquire} does
+   * @param value identifies the leader to other processes, for example by its address
+   * @param timeout how long to wait in total, including the requests to etcd
+   * @throws EtcdException in the same cases as {@link Lock#acquire}
    */
   public Leadership campaign(String value, Duration timeout) {
     return attempt(value, timeout).await().orElseThrow();
   }
 
   /**
-   * Does the same as {@link #campaign}. Cancelling or completing the future withdraws the
-   * candidate.
+   * Joins the election like {@link #campaign}, but without blocking. If you cancel the future or
+   * complete it yourself, the candidate is withdrawn.
    */
   public CompletableFuture<Leadership> campaignAsync(String value, Duration timeout) {
     return attempt(value, timeout).future(Optional::orElseThrow, recipes.callbacks());
   }
 
-  /** Campaigns without a time limit, and without the application's executor, which may be busy. */
+  /**
+   * Joins the election without a time limit. The future completes in the task loop, so that a busy
+   * application executor cannot delay it.
+   */
   CompletableFuture<Leadership> campaignInTasks(String value) {
     return attempt(value, Contender.LONGEST).future(Optional::orElseThrow, recipes.tasks());
   }
@@ -89,12 +107,14 @@ public final class Election {
   }
 
   /**
-   * Runs {@code task} on this thread while this process leads: waits until it does, for however
-   * long that takes, and resigns when the task ends. If the leadership is lost before, the thread
-   * is interrupted.
+   * Waits without a time limit until this process is the leader, runs {@code task} once on the
+   * calling thread, and resigns when the task ends. If the leadership is lost while the task is
+   * running, the client interrupts the thread.
    *
+   * @param value identifies the leader to other processes, for example by its address
    * @throws EtcdException with code {@code GUARD_FAILED} if the leadership was lost before the task
-   *     returned, or {@code CANCELLED} if the thread is interrupted while it waits
+   *     returned, or {@code CANCELLED} if the thread is interrupted while it waits to become the
+   *     leader
    */
   public <E extends Exception> void lead(String value, LeaderTask<E> task) throws E {
     Objects.requireNonNull(task, "task");
@@ -110,15 +130,21 @@ public final class Election {
   }
 
   /**
-   * Does the same as {@link #lead}, but stands again when the leadership was lost, until the task
-   * returns while this process leads.
+   * Runs {@code task} on the calling thread like {@link #lead}, but rejoins the election each time
+   * the leadership is lost, and then runs the task again. This method returns when the task returns
+   * while this process is still the leader.
    *
-   * <p>If the task throws an error of etcd that may pass, such as the {@code
-   * OutcomeUnknownException} of a write during a failover, this resigns, logs a warning, and stands
-   * again after 0.1 to 5 seconds. These are the errors of the category {@code RETRY_LATER} and the
-   * unknown outcomes of the category {@code UNKNOWN}, also as the cause of a {@link
-   * CompletionException} or an {@link ExecutionException}. A {@link MisconfigurationException} is
-   * never one of them. Whatever else the task throws while this process leads is logged and thrown.
+   * <p>If the task throws a transient etcd error, such as the {@code OutcomeUnknownException} of a
+   * write during a failover, this method resigns, logs a warning, and rejoins the election after a
+   * backoff of 0.1 to 5 seconds. An error counts as transient if its code is in the category {@code
+   * RETRY_LATER}, or is in the category {@code UNKNOWN} and implies an unknown outcome. The error
+   * may be wrapped in a {@link CompletionException} or an {@link ExecutionException}. A {@link
+   * MisconfigurationException} never counts as transient.
+   *
+   * <p>If the task throws anything else while this process is the leader, this method resigns, logs
+   * the exception, and rethrows it.
+   *
+   * @param value identifies the leader to other processes, for example by its address
    */
   public <E extends Exception> void leadRepeatedly(String value, LeaderTask<E> task) throws E {
     Objects.requireNonNull(value, "value");
@@ -130,7 +156,8 @@ public final class Election {
         isDone = serveTerm(awaitElection(value, backoff), task, backoff);
       }
     } catch (Exception | Error e) {
-      // Logged too, because on an executor nobody may ever see the exception.
+      // Log the exception as well as throwing it, because it could go unnoticed if this method runs
+      // on an executor.
       if (!FailureLog.isOnlyStop(e)) {
         FailureLog.warn(
             log,
@@ -143,23 +170,28 @@ public final class Election {
   }
 
   /**
-   * Stands for election in the background until the result is closed, and runs {@code task}
-   * whenever this process leads. This neither blocks nor needs etcd to be up. The task runs on a
-   * daemon thread, and is interrupted when the leadership is lost. When the task ends, the
-   * candidate resigns, and joins the end of the queue.
+   * Takes part in the election in the background until you close the returned campaign, and runs
+   * {@code task} each time this process becomes the leader. This method does not block, and works
+   * even while etcd is unreachable.
    *
-   * <p>Each term has a session of its own, with the client's {@linkplain CoordinationClient#ttl
-   * time to live}, unless the client {@linkplain CoordinationClient#with(Session) was given} one.
+   * <p>The task runs on a daemon thread, and is interrupted if the leadership is lost. When the
+   * task ends, the process resigns and rejoins the election at the end of the queue. The task
+   * therefore has to keep running for as long as the process should remain the leader.
    *
-   * @param value what others see of the leader, such as its address
+   * <p>Each time the process joins the election, the campaign opens a new session with the client's
+   * {@linkplain CoordinationClient#ttl TTL}, unless you have supplied a session with {@link
+   * CoordinationClient#with(Session)}.
+   *
+   * @param value identifies the leader to other processes, for example by its address
    */
   public Campaign startCampaign(String value, LeaderTask<?> task) {
     return startCampaign(value, task, recipes.scheduler()::executeBlocking);
   }
 
   /**
-   * Does the same as {@link #startCampaign(String, LeaderTask)} on a thread of {@code executor}.
-   * The campaign occupies that thread until it ends, also while it does not lead.
+   * Starts a campaign like {@link #startCampaign(String, LeaderTask)}, but runs it on a thread of
+   * {@code executor}. The campaign occupies that thread until the campaign ends, even while this
+   * process is not the leader.
    */
   public Campaign startCampaign(String value, LeaderTask<?> task, Executor executor) {
     Objects.requireNonNull(value, "value");
@@ -170,7 +202,11 @@ public final class Election {
     return campaign;
   }
 
-  /** Returns whether the task has returned while this process led. */
+  /**
+   * Runs the task for one term of {@link #leadRepeatedly}, and resigns. Returns true if the task
+   * returned while this process was still the leader, and false if the process should rejoin the
+   * election.
+   */
   private <E extends Exception> boolean serveTerm(
       Leadership leadership, LeaderTask<E> task, ElectionBackoff backoff) throws E {
     long start = recipes.scheduler().nanoTime();
@@ -193,7 +229,11 @@ public final class Election {
     return loss == null;
   }
 
-  /** Logs what a task has thrown after a loss or a close, unless it only shows that. */
+  /**
+   * Logs an exception that the task threw after the leadership was lost or the campaign was closed.
+   * Skips exceptions that are merely the expected result of that, such as an interrupt or {@code
+   * GUARD_FAILED}.
+   */
   static void warnIfFailed(@Nullable Loss loss, boolean isClosed) {
     Exception thrown = loss == null ? null : loss.thrown();
     if (thrown != null
@@ -208,13 +248,16 @@ public final class Election {
   }
 
   /**
-   * The leadership has ended before its task.
+   * Reports that the leadership ended before the task did.
    *
-   * @param thrown by the task; null if it has returned
+   * @param thrown the task's exception, or null if the task returned normally
    */
   record Loss(String reason, @Nullable Exception thrown) {}
 
-  /** Runs the task and resigns. Returns null if the leadership has outlived the task. */
+  /**
+   * Runs the task, and then resigns. Returns null if the task returned while this process was still
+   * the leader.
+   */
   private static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task) throws E {
     Runnable onExit =
@@ -230,9 +273,12 @@ public final class Election {
   }
 
   /**
-   * Runs the task without resigning, and treats any end of {@code term} as a loss.
+   * Runs the task without resigning afterwards. Returns null if the task returned while this
+   * process was still the leader.
    *
-   * @param onExit abandons the leadership of a task that has called {@code System.exit}
+   * @param term completing or cancelling this future interrupts the task, and is reported as a
+   *     {@link Loss}
+   * @param onExit gives up the leadership if the task calls {@code System.exit}
    */
   static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term, Runnable onExit)
@@ -251,7 +297,7 @@ public final class Election {
       thread.end();
       throw e;
     }
-    // The task may know before the interrupt.
+    // The task may have noticed the loss and returned before the client interrupted it.
     return thread.end() || leadership.isLost() ? new Loss(leadership.lossReason(), null) : null;
   }
 
@@ -273,8 +319,9 @@ public final class Election {
   }
 
   /**
-   * A refused write may be the first sign that the leadership is lost. But the task may have guards
-   * of its own as well.
+   * Returns whether the leadership had been lost when the task threw its exception. For {@code
+   * GUARD_FAILED}, this asks etcd: the rejected write may be the first sign of a loss, but it may
+   * also have failed on one of the task's own guards.
    */
   private static boolean isLoss(Leadership leadership, Exception thrown) {
     if (!hasCode(thrown, Code.GUARD_FAILED)) {
@@ -283,7 +330,7 @@ public final class Election {
     try {
       return !leadership.confirm();
     } catch (EtcdException e) {
-      var unused = leadership.abandon(); // nobody can tell, and the leadership ends in any case
+      var unused = leadership.abandon(); // treat it as lost, since the term is over anyway
       return true;
     }
   }
@@ -300,25 +347,28 @@ public final class Election {
         if (mayPass(e)) {
           FailureLog.warn(log, CAMPAIGN_FAILED, e);
           backoff.await();
-        } else if (e.code() != Code.LEASE_NOT_FOUND) { // else it takes a new session
+        } else if (e.code() != Code.LEASE_NOT_FOUND) { // for a lost lease, retry with a new session
           throw e;
         }
       }
     }
   }
 
-  /** Returns the leader's key and value; empty if nobody leads. */
+  /** Reads the current leader's key and value from etcd. Returns empty if there is no leader. */
   public Optional<KeyValue> leader() {
     return role("").queue(recipes.kv().get(queueKeys()).kvs()).stream().findFirst();
   }
 
   /**
-   * Calls {@code listener} with the current leader's key and value, and again after each change.
-   * Blocks until the current leader is known. The listener runs on the connection's executor. It
-   * misses changes only where the listener of a {@link KeyCache} would: after a compaction, or if
-   * it falls far behind.
+   * Calls {@code listener} with the current leader's key and value, and again each time the leader
+   * or its value changes. The argument is empty while there is no leader. This process does not
+   * have to be a candidate.
    *
-   * @return close it to stop
+   * <p>This method blocks until the current leader is known. The listener runs on the connection's
+   * executor. Like the listener of a {@link KeyCache}, it can miss intermediate changes only after
+   * a compaction, or if it falls far behind.
+   *
+   * @return a subscription; close it to stop observing
    */
   public CacheSubscription observe(Consumer<Optional<KeyValue>> listener) {
     Objects.requireNonNull(listener, "listener");
@@ -337,16 +387,19 @@ public final class Election {
   }
 
   /**
-   * What a leader does. It should end soon after its thread was interrupted.
+   * The work that a process does while it is the leader. A task should end promptly when its thread
+   * is interrupted, because that is how the client tells it that the leadership is lost or the
+   * campaign is closing.
    *
-   * @param <E> what it may throw
+   * @param <E> the checked exception that the task may throw
    */
   @FunctionalInterface
   public interface LeaderTask<E extends Exception> {
     /**
-     * Runs while this process leads.
+     * Does the leader's work. The process resigns when this method returns or throws.
      *
-     * @param leadership for guarded writes: {@link HeldLock#kv}
+     * @param leadership the current leadership. Write through its {@link HeldLock#kv kv()}, so that
+     *     etcd rejects the writes once the leadership is lost
      */
     void run(Leadership leadership) throws E;
   }

@@ -5,7 +5,10 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** How long a candidate waits after a failure before it stands again. Used by its thread only. */
+/**
+ * The exponential backoff before a candidate rejoins an election. Used only by the candidate's
+ * thread.
+ */
 final class ElectionBackoff {
   private static final Duration INITIAL = Duration.ofMillis(100);
   private static final Duration MAX = Duration.ofSeconds(5);
@@ -18,20 +21,23 @@ final class ElectionBackoff {
     this.backoff = new Backoff(scheduler, INITIAL, MAX, 0);
   }
 
-  /** Starts again with the shortest wait if the candidate has led for longer than the longest. */
+  /**
+   * Records how long the candidate was the leader before its task failed. Resets the backoff if
+   * that was longer than the maximum delay.
+   */
   void led(Duration term) {
     if (term.compareTo(MAX) > 0) {
       backoff.reset();
     }
   }
 
-  /** Starts again with the shortest wait. */
+  /** Resets the backoff to its initial delay. */
   void reset() {
     backoff.reset();
   }
 
   /**
-   * Returns the wait of {@link #await} as a future, which the close of the connection completes.
+   * Returns a future that completes after the next delay, or as soon as the connection is closed.
    */
   CompletableFuture<Void> pause() {
     CompletableFuture<Void> pause = new CompletableFuture<>();
@@ -39,7 +45,10 @@ final class ElectionBackoff {
     return pause;
   }
 
-  /** Waits twice as long as the last time, or until the thread is interrupted, which it stays. */
+  /**
+   * Blocks for the next delay, which is twice the previous delay, up to the maximum. An interrupt
+   * ends the wait early, and the interrupt flag stays set.
+   */
   void await() {
     try {
       scheduler.await(pause(), MAX);

@@ -11,8 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * An exclusive, reentrant {@link java.util.concurrent.locks.Lock} that processes share. It belongs
- * to the thread that has locked it. Safe for use by many threads.
+ * An exclusive, reentrant distributed lock that implements {@link java.util.concurrent.locks.Lock}.
+ * It is owned by the thread that locked it. Get an instance from {@link
+ * CoordinationClient#reentrantLock}, and share that instance between your threads. Thread-safe.
  *
  * <pre>{@code
  * FencedLock lock = coordination.reentrantLock("reports");
@@ -24,16 +25,21 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>Unlike a local lock, it can be {@linkplain HeldLock lost}. Once this process knows that, the
- * owner gets an {@link EtcdException} with code {@code GUARD_FAILED} from each nested lock, from
- * {@link #held} and from each {@link #unlock}. After the last unlock it can be locked again.
+ * <p>Unlike a local lock, this lock can be {@linkplain HeldLock lost} while a thread owns it. Once
+ * the client has noticed the loss, nested attempts to lock, {@link #held} and {@link #unlock} all
+ * throw an {@link EtcdException} with code {@code GUARD_FAILED} in the owning thread. After that
+ * thread's last {@code unlock}, the lock can be locked again.
  *
- * <p>Threads that share this object exclude each other even after a loss, with the memory effects
- * of a {@link ReentrantLock}. Only the first of them waits in etcd. The object is not garbage
- * collected while a live thread owns it, so it may be cached with weak references.
+ * <p>Threads that share this object exclude each other even after a loss, with the same memory
+ * visibility guarantees as a {@link ReentrantLock}. Only one of them at a time waits in etcd's
+ * queue; the others wait locally. The object is not garbage collected while a live thread owns it,
+ * so you can cache it with weak references.
  */
 public final class FencedLock implements java.util.concurrent.locks.Lock {
-  /** Refers to the lock, so that the owning thread keeps it reachable. */
+  /**
+   * A thread's hold on the lock. It references the {@code FencedLock} so that the lock cannot be
+   * garbage collected while a live thread owns it.
+   */
   private record Ownership(FencedLock lock, HeldLock held) {}
 
   private final String name;
@@ -41,7 +47,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   private final Scheduler scheduler;
   private final ReentrantLock local = new ReentrantLock(true);
 
-  @SuppressWarnings("ThreadLocalUsage") // removed by the last unlock
+  @SuppressWarnings("ThreadLocalUsage") // the last unlock() removes the value
   private final ThreadLocal<Ownership> ownership = new ThreadLocal<>();
 
   FencedLock(Recipes recipes, Lock lock) {
@@ -51,11 +57,12 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   }
 
   /**
-   * Waits for the lock without a time limit, also while etcd is away. A thread that is interrupted
-   * keeps its place in the queue and its interrupt status.
+   * Acquires the lock, waiting without a time limit, even while etcd is unreachable. If the thread
+   * is interrupted, it keeps its place in the queue, and its interrupt flag stays set.
    *
-   * @throws EtcdException if waiting does not help, as with {@code PERMISSION_DENIED} or {@code
-   *     CLOSED}, or if etcd is away and the call setting {@code waitForReady} is off
+   * @throws EtcdException for errors that waiting cannot fix, such as {@code PERMISSION_DENIED} or
+   *     {@code CLOSED}; also if etcd is unreachable and the call setting {@code waitForReady} is
+   *     off
    */
   @Override
   public void lock() {
@@ -63,7 +70,10 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
     enter(() -> remote.acquire(Acquisition::awaitUninterruptibly));
   }
 
-  /** Does the same as {@link #lock}, but leaves the queue if the thread is interrupted. */
+  /**
+   * Acquires the lock like {@link #lock}, but leaves the queue and throws if the thread is
+   * interrupted.
+   */
   @Override
   public void lockInterruptibly() throws InterruptedException {
     local.lockInterruptibly();
@@ -71,10 +81,11 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   }
 
   /**
-   * Acquires the lock if it is free. Waits for etcd's response, even if the thread is interrupted.
+   * Acquires the lock only if it is free. This method does not wait for other holders, but it does
+   * wait for etcd's response, even if the thread is interrupted.
    *
-   * @return false only if another thread or process holds the lock or has asked for it earlier
-   * @throws EtcdException if etcd does not respond within the timeout of a call
+   * @return false only if another thread or process holds the lock or is ahead in the queue
+   * @throws EtcdException if etcd does not respond within the call timeout
    */
   @Override
   public boolean tryLock() {
@@ -83,11 +94,12 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   }
 
   /**
-   * Acquires the lock if it becomes free within this time. The calls to etcd may take longer; see
-   * {@link Lock#tryAcquire(Duration)}.
+   * Acquires the lock if it becomes free within the given time. That time limits only the wait for
+   * other holders, so the requests to etcd can make this method take longer; see {@link
+   * Lock#tryAcquire(Duration)}.
    *
-   * @return false only if another thread or process holds the lock or has asked for it earlier
-   * @throws EtcdException if etcd does not respond within the timeout of a call
+   * @return false only if another thread or process holds the lock or is ahead in the queue
+   * @throws EtcdException if etcd does not respond within the call timeout
    */
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
@@ -111,7 +123,10 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
     }
   }
 
-  /** Follows each acquisition of the local lock, and undoes it unless the one in etcd is held. */
+  /**
+   * Acquires the lock in etcd, or reuses this thread's acquisition for a nested call. The caller
+   * has just taken the local lock, which this method releases again if it does not succeed.
+   */
   private boolean enter(Supplier<Optional<HeldLock>> acquire) {
     Optional<HeldLock> entered = Optional.empty();
     try {
@@ -126,15 +141,16 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   }
 
   /**
-   * Undoes one lock of this thread. The last unlock releases the lock in etcd, and waits as {@link
-   * HeldLock#close} does.
+   * Decrements this thread's hold count. When the count reaches zero, this method releases the lock
+   * in etcd, and waits for the confirmation in the same way as {@link HeldLock#close}.
    *
-   * <p>In a {@code finally} block, the exception for a lost lock replaces that of the task. To get
-   * both, write {@code try (AutoCloseable unlock = lock::unlock)}.
+   * <p>If the lock was lost and this method throws in a {@code finally} block, its exception
+   * replaces any exception from your own code. To keep both exceptions, use {@code try
+   * (AutoCloseable unlock = lock::unlock)} instead.
    *
-   * @throws IllegalMonitorStateException if this thread has not locked it
-   * @throws EtcdException with code {@code GUARD_FAILED} if the lock was lost; the unlock still
-   *     counts
+   * @throws IllegalMonitorStateException if this thread does not own the lock
+   * @throws EtcdException with code {@code GUARD_FAILED} if the lock was lost; the hold count is
+   *     still decremented
    */
   @Override
   public void unlock() {
@@ -154,10 +170,11 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   }
 
   /**
-   * Returns this thread's acquisition, for its {@linkplain HeldLock#token fencing token} and its
-   * {@linkplain HeldLock#kv guarded writes}. Nested locks share it. Do not close it.
+   * Returns this thread's current acquisition, which provides the {@linkplain HeldLock#token
+   * fencing token} and a {@linkplain HeldLock#kv client for writes that require the lock}. Nested
+   * locks share one acquisition. Do not close it; call {@link #unlock} instead.
    *
-   * @throws IllegalMonitorStateException if this thread has not locked it
+   * @throws IllegalMonitorStateException if this thread does not own the lock
    * @throws EtcdException with code {@code GUARD_FAILED} if the lock was lost
    */
   public HeldLock held() {
@@ -169,14 +186,18 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   }
 
   /**
-   * Returns whether this thread has locked more often than it has unlocked. That stays true after a
-   * loss, because the thread still has to unlock.
+   * Returns whether this thread has locked this object more often than it has unlocked it. The
+   * result stays true after the lock is lost in etcd, because the thread still has to call {@link
+   * #unlock}.
    */
   public boolean isLockedByCurrentThread() {
     return local.isHeldByCurrentThread();
   }
 
-  /** Throws an {@link UnsupportedOperationException}: a signal could not reach other processes. */
+  /**
+   * Always throws an {@link UnsupportedOperationException}, because a condition's signal could not
+   * reach other processes.
+   */
   @Override
   public Condition newCondition() {
     throw new UnsupportedOperationException(

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group of processes that see each other. For services and their callers, use a {@link
- * ServiceRegistry}. Safe for use by many threads.
+ * Group membership: a live list of the processes that have joined a named group. Get an instance
+ * from {@link CoordinationClient#group(String)}. Thread-safe. If clients need to find the instances
+ * of a service, use a {@link ServiceRegistry} instead.
  *
  * <pre>{@code
  * try (Group workers = coordination.group("workers");
@@ -30,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>A member that ends without leaving disappears after its time to live. The key of a member is
- * {@code group/name}, and its value is the member's. A key without a lease or a name is no member,
- * and causes a warning. Names may have slashes, so the members of {@code workers/eu} are also
- * members of {@code workers}.
+ * <p>Each member's value is stored in the key {@code group/name}, which is attached to a lease. If
+ * a member crashes, it disappears when that lease expires. The group ignores a key that has no
+ * lease or no member name, and logs a warning. Member names may contain slashes, so the members of
+ * the group {@code workers/eu} also appear in the group {@code workers}.
  */
 public final class Group implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Group.class);
@@ -42,9 +43,12 @@ public final class Group implements AutoCloseable {
   private final Bytes prefix;
   private final Duration ttl;
   private final KeyCache members;
-  private final AtomicBoolean hasWarned = new AtomicBoolean(); // until the other keys are gone
+  private final AtomicBoolean hasWarned = new AtomicBoolean(); // reset once no key is ignored
 
-  /** Creates a group over a cache of its {@link #keys}. */
+  /**
+   * Creates a group that reads its members from {@code members}, a cache of the group's {@link
+   * #keys}.
+   */
   Group(KeyCache members, LeaseClient leases, Duration ttl) {
     this.leases = leases;
     this.prefix = members.range().start();
@@ -52,19 +56,21 @@ public final class Group implements AutoCloseable {
     this.members = members;
   }
 
-  /** Returns the keys of the members of a group. */
+  /** Returns the key range that holds the members of the group with this name. */
   static KeyRange keys(String name) {
     Recipes.checkName(name);
     return KeyRange.prefix(name + "/");
   }
 
   /**
-   * Registers a member until it is closed. If its lease is lost, for example because no member of
-   * the cluster could be reached for a while, or if its key is deleted, the client registers it
-   * again.
+   * Adds a member to the group, and blocks until etcd has stored it. The member stays in the group
+   * until you close the result. The client registers the member again if its key is deleted or its
+   * lease is lost, for example after etcd has been unreachable for a while.
    *
-   * @param name different for each member, such as its address; a member of the same name is
-   *     replaced, and comes back when this one leaves
+   * @param name unique within the group, for example the process's address. If another member
+   *     already has this name, the new member replaces it, and the other member comes back when the
+   *     new member leaves
+   * @param value the value that other processes see for this member
    */
   public GroupMember join(String name, String value) {
     Recipes.checkName(name);
@@ -73,8 +79,8 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * Returns the names of all members with their values, ordered by name, without a call to the
-   * cluster.
+   * Returns the value of each member by its name, sorted by name. This reads a local copy, and
+   * sends no request to etcd.
    */
   public Map<String, String> members() {
     return members(members.snapshot());
@@ -104,7 +110,7 @@ public final class Group implements AutoCloseable {
    * Calls {@code listener} with the current members, and again after each change. The listener runs
    * on the connection's executor.
    *
-   * @return close it to stop
+   * @return a subscription; close it to remove the listener
    */
   public CacheSubscription onChange(Consumer<Map<String, String>> listener) {
     Objects.requireNonNull(listener, "listener");
@@ -122,7 +128,10 @@ public final class Group implements AutoCloseable {
         });
   }
 
-  /** Stops following the members. Those that joined through this object stay registered. */
+  /**
+   * Stops watching the group. Members that joined through this object stay in the group until you
+   * close their {@link GroupMember}.
+   */
   @Override
   public void close() {
     members.close();

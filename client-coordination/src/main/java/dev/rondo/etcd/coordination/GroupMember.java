@@ -9,7 +9,10 @@ import dev.rondo.etcd.lease.SelfHealingLease;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The registration of a member of a {@link Group}, until it is closed. */
+/**
+ * One membership in a {@link Group}, as returned by {@link Group#join}. Close it to leave the
+ * group. Thread-safe.
+ */
 public final class GroupMember implements AutoCloseable {
   private final SelfHealingLease lease;
   private final Bytes key;
@@ -30,15 +33,19 @@ public final class GroupMember implements AutoCloseable {
     }
   }
 
-  /** Replaces the value that other members see. If that fails, the member keeps its old value. */
+  /**
+   * Replaces the value that other processes see for this member. If the update fails, the member
+   * keeps its old value.
+   */
   public void update(String value) {
     Objects.requireNonNull(value, "value");
     lease.bind(key, Bytes.utf8(value));
   }
 
   /**
-   * Returns whether others see this member, as far as this process knows. They do not while it is
-   * being registered again, or while another member has taken its name.
+   * Returns whether this member is currently listed in the group, as far as this process knows.
+   * Returns false while the client is registering the member again, and while another member has
+   * taken over its name.
    */
   public boolean isRegistered() {
     return lease.isAlive()
@@ -46,8 +53,8 @@ public final class GroupMember implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} after each change of the state of this member's key from now on, on the
-   * connection's executor.
+   * Calls {@code listener} after each future change in the state of this member's key, for example
+   * when another member takes over the name. The listener runs on the connection's executor.
    */
   public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
     Objects.requireNonNull(listener, "listener");
@@ -59,7 +66,10 @@ public final class GroupMember implements AutoCloseable {
     return lease.status();
   }
 
-  /** Leaves the group, as {@link dev.rondo.etcd.lease.LeaseHandle#close()} describes. */
+  /**
+   * Leaves the group by revoking the member's lease. See {@link
+   * dev.rondo.etcd.lease.LeaseHandle#close()} for how long this method waits.
+   */
   @Override
   public void close() {
     lease.close();
@@ -76,7 +86,7 @@ public final class GroupMember implements AutoCloseable {
    * @deprecated use {@link #onKeyStateChange}, which does the same and returns a subscription
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // its annotation would be another dependency
+  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
   public void onKeyChange(Consumer<BoundKey> listener) {
     onKeyStateChange(listener);
   }

@@ -13,13 +13,24 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that is held until it is closed or lost. It is lost when its {@link Session} ends, by the
- * clock of this process, before etcd can let anybody else in, and when somebody deletes its key.
- * Once lost, it stays lost. Safe for use by many threads.
+ * An acquired distributed lock. Close it to release the lock. Thread-safe.
  *
- * <p>No lock can stop a process that was frozen and does not know it yet. Two holders are possible
- * for a moment, if one of them does not look at the lock. So write to etcd through {@link #kv}, and
- * pass the {@link #token} to other systems.
+ * <pre>{@code
+ * try (HeldLock held = coordination.lock("reports").acquire(Duration.ofSeconds(30));
+ *     Subscription stop = held.onLoss(this::stopWorking)) {
+ *   held.kv().put("last-report", "2026-12"); // rejected if the lock is lost
+ * }
+ * }</pre>
+ *
+ * <p>A lock can be <em>lost</em> while you are still working. That happens when somebody deletes
+ * the lock's key, or when the lock's {@link Session} ends. If the session's lease cannot be
+ * renewed, the client ends the session by its own clock, before etcd can give the lock to another
+ * process. A lost lock stays lost.
+ *
+ * <p>A process that was frozen, for example by a long garbage collection, continues its work before
+ * it notices the loss. For a moment, two processes can then both act as the holder, and no
+ * distributed lock can prevent that. To protect your data, write to etcd through {@link #kv}, and
+ * send the {@linkplain #token fencing token} with requests to other systems.
  */
 public class HeldLock implements AutoCloseable {
   private final Recipes recipes;
@@ -27,7 +38,7 @@ public class HeldLock implements AutoCloseable {
   private final KvClient guarded;
   private volatile boolean isClosed;
   private volatile boolean isLossHandled;
-  private volatile boolean isKeyGone; // as a call of the holder has shown
+  private volatile boolean isKeyGone; // set when confirm() or a guarded write finds the key gone
   private volatile boolean isAbandoned;
 
   HeldLock(Recipes recipes, QueueKey key) {
@@ -51,19 +62,21 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Returns whether the lock is still held. Check this before work that only the holder may do.
+   * Returns whether the lock is still held, as far as this process knows. Check this before work
+   * that only the holder may do. This method sends no request to etcd.
    *
-   * <p>This makes no call. The end of the session is known in time, by the clock of this process.
-   * That somebody has deleted the key of the lock is known only afterwards, from a watch or from a
-   * refused write of {@link #kv}; see {@link #confirm}.
+   * <p>If the session's lease cannot be renewed, this method returns false before the lease can
+   * expire, because the client uses its own clock. But if somebody deletes the lock's key, the
+   * client finds out only afterwards, from a watch or from a rejected write through {@link #kv}.
+   * Use {@link #confirm} to ask etcd.
    */
   public boolean isHeld() {
     return !isClosed && !isLost();
   }
 
   /**
-   * Asks the cluster whether the lock is still held. Unlike {@link #isHeld}, this is false whenever
-   * the key of the lock was deleted before the call.
+   * Asks etcd whether the lock is still held. Unlike {@link #isHeld}, this method always returns
+   * false if the lock's key was deleted before the call.
    *
    * @throws EtcdException if the key cannot be read
    */
@@ -74,7 +87,10 @@ public class HeldLock implements AutoCloseable {
     return isHeld();
   }
 
-  /** Returns whether the lock has ended in another way than by being closed. */
+  /**
+   * Returns whether the lock was lost, that is, whether it has ended for any reason other than
+   * being closed.
+   */
   boolean isLost() {
     if (!isKeyGone && guarded.hasGuardFailed()) {
       keyGone();
@@ -86,9 +102,11 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Gives up this lock although the application has not asked for that, which makes it a loss.
+   * Gives up this lock on the client's own initiative. The application has not asked for that, so
+   * it counts as a loss, and the loss listeners run.
    *
-   * @return completes when the key is deleted, or when {@link #close} would stop waiting for that
+   * @return a future that completes when the key has been deleted, or when {@link #close} would
+   *     stop waiting for the deletion
    */
   CompletableFuture<Void> abandon() {
     if (!isHeld()) {
@@ -100,7 +118,7 @@ public class HeldLock implements AutoCloseable {
     return released;
   }
 
-  /** Returns why this lock is lost, given that it is. */
+  /** Returns why the lock was lost, for messages. Only meaningful after a loss. */
   String lossReason() {
     return key.session()
         .endReason()
@@ -120,22 +138,24 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Returns a number that is larger than those of all earlier holders. A resource outside of etcd
-   * can refuse requests with a smaller one than it has seen. Readers and holders of a semaphore
-   * overlap, so their numbers cannot be used like this.
+   * Returns the fencing token: a number that is larger than the token of every earlier holder. Send
+   * it with each request to another system, such as a database. That system can then shut out a
+   * former holder by rejecting tokens that are smaller than the largest token it has seen. This
+   * does not work for read locks and semaphores, which have several holders at a time.
    *
-   * <p>It is the create revision of the lock's key.
+   * <p>The token is the create revision of the lock's key.
    */
   public long token() {
     return key.created().value();
   }
 
   /**
-   * Returns a client whose writes are applied only while this lock is held; see {@link
-   * KvClient#guardedBy}. Otherwise they fail with {@code GUARD_FAILED}.
+   * Returns a key-value client whose writes etcd applies only while this lock is held. Once the
+   * lock is lost or released, the writes fail with {@code GUARD_FAILED}. See {@link
+   * KvClient#guardedBy}.
    *
-   * <p>A write whose call ended with an unknown outcome may still be applied later while this lock
-   * is held, even after later writes of the same holder.
+   * <p>A write that failed with an unknown outcome may still be applied later, as long as this lock
+   * is held. It can then overwrite a write that you made after it.
    *
    * @throws EtcdException with code {@code GUARD_FAILED} if the lock is no longer held
    */
@@ -156,17 +176,23 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} once, when this lock is lost, or soon if it is already, but not after it
-   * was closed. Every end that the application has not asked for is a loss. The listener runs on
-   * the connection's executor.
+   * Calls {@code listener} once if this lock is lost, so that you can stop your work. A loss is any
+   * end of the lock that the application did not ask for. If the lock is already lost, the listener
+   * is called soon. It is not called after the lock has been closed. The listener runs on the
+   * connection's executor.
    *
-   * <p>The client waits up to two seconds for the listeners before it deletes the lock key or
-   * revokes the lease. It cannot delay an expiry, or a deletion by somebody else. A listener counts
-   * as finished once it closes the client or calls {@code System.exit}, so stop your work first.
+   * <p>After a loss, the client waits up to two seconds for the listeners before it deletes the
+   * lock key or revokes the lease, which lets the next holder start. The next holder can start
+   * earlier if the lease expires or somebody else deletes the key. The client stops waiting for a
+   * listener that closes the client or calls {@code System.exit}, so stop your work before you do
+   * either.
    *
-   * <p>If the client runs a {@linkplain Election.LeaderTask leader's task}, it also calls the
-   * listeners when the task has ended first, or has called {@code System.exit}. A listener that the
-   * executor has not started one second after that runs on a thread of the client.
+   * <p>If the client runs a {@linkplain Election.LeaderTask leader's task}, the listeners of a lost
+   * leadership are called even if the task ends before they have started. They are also called if
+   * the task has called {@code System.exit}. In both cases, a listener that the executor has not
+   * started after one second runs on one of the client's own threads instead.
+   *
+   * @return a subscription; close it to remove the listener
    */
   public Subscription onLoss(Runnable listener) {
     Objects.requireNonNull(listener, "listener");
@@ -174,7 +200,10 @@ public class HeldLock implements AutoCloseable {
     return key.notifier().add(listener);
   }
 
-  /** Returns a future that completes at once when this lock is lost, in the recipes' tasks. */
+  /**
+   * Returns a future that completes in the task loop as soon as this lock is lost. Calling this
+   * method counts as handling the loss, so the client does not warn about a missing listener.
+   */
   CompletableFuture<Void> loss() {
     isLossHandled = true;
     return key.loss();
@@ -189,18 +218,20 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Releases the lock. Waits until etcd has confirmed that, but no longer than a call of the client
-   * may take, and continues in the background if necessary. While no endpoint can be reached, it
-   * waits two seconds, once for all locks of a session. It treats interrupts as {@link
-   * dev.rondo.etcd.lease.LeaseHandle#close()} does. Throws nothing, and closing again has no
-   * effect.
+   * Releases the lock, and waits for etcd's confirmation for at most the call timeout. If the
+   * release has not succeeded by then, it continues in the background. This method throws no
+   * exception, and calling it again has no effect.
+   *
+   * <p>While no endpoint is reachable, this method waits for only two seconds. The locks of one
+   * session share that wait, so closing several of them does not take longer. Interrupts are
+   * handled as described in {@link dev.rondo.etcd.lease.LeaseHandle#close()}.
    */
   @Override
   public void close() {
     scheduler().closeWait().await(release(startUnlock()), Contender.LONGEST);
   }
 
-  /** Releases the lock as {@link #close} does, without blocking. The future never fails. */
+  /** Releases the lock like {@link #close}, but without blocking. The future never fails. */
   public CompletableFuture<Void> closeAsync() {
     ObservedCall observed = startUnlock();
     return release(observed).thenRunAsync(() -> {}, observed.inContext(recipes.callbacks()));
@@ -234,7 +265,7 @@ public class HeldLock implements AutoCloseable {
    * @deprecated use {@link #onLoss}, which does the same and returns a subscription
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // its annotation would be another dependency
+  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
   public void onLost(Runnable listener) {
     onLoss(listener);
   }

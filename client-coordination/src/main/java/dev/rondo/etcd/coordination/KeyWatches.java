@@ -16,17 +16,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches of which the first one that finds something ends all. Used in the recipes' tasks only.
+ * A set of watches that wait for whichever event comes first. As soon as one watch sees its event,
+ * all of the watches are closed. Confined to the task loop ({@link Recipes#tasks}).
  */
 final class KeyWatches {
   private final List<CompletableFuture<Watch>> watches = new ArrayList<>();
 
   /**
-   * Closes all watches and runs {@code task} at the first event that is {@code awaited}, or when
-   * the watch ends by itself, for example because of a compaction.
+   * Adds a watch. When that watch receives an event that matches {@code awaited}, all watches are
+   * closed and {@code task} runs. This also happens if the watch cannot be created or ends by
+   * itself, for example because of a compaction.
    *
-   * @param client calls the listener in the recipes' tasks
-   * @param task receives the event; null if the watch has ended
+   * @param client must call its listeners in the task loop
+   * @param task receives the matching event, or null if the watch has failed or ended
    */
   void add(
       AsyncKvClient client,
@@ -36,7 +38,7 @@ final class KeyWatches {
       Consumer<@Nullable WatchEvent> task) {
     Consumer<@Nullable WatchEvent> once =
         cause -> {
-          if (!watches.isEmpty()) { // else another watch was first
+          if (!watches.isEmpty()) { // otherwise another watch has already fired
             close();
             task.accept(cause);
           }
@@ -65,7 +67,7 @@ final class KeyWatches {
             });
   }
 
-  /** Runs {@code task} once servers have created all watches. */
+  /** Runs {@code task} once etcd has confirmed the creation of all current watches. */
   void whenCreated(Runnable task) {
     var unused = CompletableFuture.allOf(watches.toArray(CompletableFuture[]::new)).thenRun(task);
   }

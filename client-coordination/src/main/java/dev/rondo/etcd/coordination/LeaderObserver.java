@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Finds the leader in a cache of an election's queue, and reports each change. */
+/**
+ * Implements {@link Election#observe}. Listens to a cache of the election's keys, and calls the
+ * application's listener whenever the leader or its value changes.
+ */
 final class LeaderObserver implements CacheListener {
   private final QueueRole role;
   private final Consumer<Optional<KeyValue>> listener;
 
-  // The cache makes one call at a time. Its own contents may be several changes ahead.
+  // A private copy of the keys, because the cache's contents may be several changes ahead of the
+  // change being reported. It needs no lock, because the cache makes one listener call at a time.
   private final Map<Bytes, KeyValue> queue = new LinkedHashMap<>();
   private Optional<KeyValue> last = Optional.empty();
 

@@ -9,12 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs a leader's task, until the task ends. A task that should end and does not
- * would keep the leadership unnoticed, so this class monitors every task that was interrupted.
+ * Interrupts and monitors the thread that runs a leader's task, until the task ends. A task that
+ * ignores its interrupt could keep the leadership unnoticed, so this class monitors every
+ * interrupted task and warns if it keeps running.
  *
- * <p>A task that has called {@code System.exit} never ends. The client gives up its leadership one
- * TTL later, because the shutdown hooks may still need it, or as soon as the client has a reason to
- * interrupt the task: a loss, or the close of its campaign.
+ * <p>A task that has called {@code System.exit} never ends. The client gives up that task's
+ * leadership only after one TTL, because shutdown hooks may still need the leadership. It does so
+ * immediately if it has a reason to interrupt the task: the leadership is lost, or the campaign is
+ * closed.
  */
 final class LeaderThread {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
@@ -25,14 +27,14 @@ final class LeaderThread {
   private final Runnable onExit;
   private final CompletableFuture<Void> taskEnd = new CompletableFuture<>();
   private final Timer checks;
-  private boolean isInterrupted; // by this object; guarded by this
-  private boolean isFollowed; // guarded by this
+  private boolean isInterrupted; // whether interrupt() has done so; guarded by this
+  private boolean isFollowed; // whether a TaskMonitor has been started; guarded by this
   private boolean hasCalledExit; // guarded by this
 
   /**
-   * Takes the calling thread.
+   * Starts to monitor the calling thread, which is about to run the task.
    *
-   * @param onExit gives up the leadership after {@code System.exit}; may block
+   * @param onExit gives up the leadership after the task has called {@code System.exit}; may block
    */
   LeaderThread(Leadership leadership, Runnable onExit) {
     this.leadership = leadership;
@@ -42,7 +44,7 @@ final class LeaderThread {
     this.checks = leadership.scheduler().every(interval, Runnable::run, this::check);
   }
 
-  /** Interrupts the thread, but not after the task has ended. */
+  /** Interrupts the task's thread, unless the task has already ended. */
   synchronized void interrupt() {
     if (taskEnd.isDone()) {
       return;
@@ -56,7 +58,10 @@ final class LeaderThread {
     }
   }
 
-  /** Looks for an interrupt or an exit that has not come from the client. */
+  /**
+   * Periodically checks whether the task has called {@code System.exit}, or has been interrupted by
+   * code other than the client.
+   */
   private void check() {
     if (TaskMonitor.hasCalledExit(thread)) {
       exitFound();
@@ -68,7 +73,7 @@ final class LeaderThread {
   private synchronized void follow() {
     if (!taskEnd.isDone() && !isFollowed) {
       isFollowed = true;
-      checks.cancel(); // the monitor finds an exit too
+      checks.cancel(); // the monitor also detects System.exit
       var unused =
           leadership.monitor(thread).follow(() -> !taskEnd.isDone()).thenRun(this::exitFound);
     }
@@ -101,7 +106,11 @@ final class LeaderThread {
     }
   }
 
-  /** Returns whether the thread was interrupted by this object, and takes that back. */
+  /**
+   * Records that the task has ended, and returns whether this object interrupted it. If so, clears
+   * the interrupt flag, because the interrupt was meant only for the task. Must be called on the
+   * task's thread.
+   */
   synchronized boolean end() {
     taskEnd.complete(null);
     checks.cancel();

@@ -9,8 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leadership in an {@link Election}: a lock with a value that others can read. Its {@link
- * #token} is larger than those of all earlier leaders. Closing it resigns.
+ * The leadership that this process has won in an {@link Election}. Close it to resign. Thread-safe.
+ *
+ * <p>A leadership is a {@link HeldLock} with a value that other processes can read, so it can be
+ * lost in the same ways as a lock. Its {@linkplain #token fencing token} is larger than the token
+ * of every earlier leader.
  */
 public final class Leadership extends HeldLock {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
@@ -19,7 +22,11 @@ public final class Leadership extends HeldLock {
     super(recipes, key);
   }
 
-  /** Replaces the value that {@link Election#leader} returns. */
+  /**
+   * Replaces the leader's value, which other processes see through {@link Election#leader} and
+   * {@link Election#observe}. Fails with {@code GUARD_FAILED} if this process is no longer the
+   * leader.
+   */
   public void proclaim(String value) {
     Objects.requireNonNull(value, "value");
     kv().with(call -> call.batching(false))
@@ -27,13 +34,17 @@ public final class Leadership extends HeldLock {
   }
 
   /**
-   * Asks a thread that works for this leader to end, and waits for it as {@link Campaign#close}
-   * waits for the task. So it warns with the thread's stack after one time to live, and does not
-   * wait for a thread that has called {@code System.exit}. An interrupt does not end the wait, and
-   * is preserved.
+   * Stops a worker thread that the leader's task has started, and waits for that thread to end.
+   * Unlike {@link Thread#join}, this method does not wait forever for a worker that has called
+   * {@code System.exit}.
    *
-   * @param stop asks the thread to end, such as {@code worker::interrupt}
-   * @return true if the thread has ended, false if it has called {@code System.exit}
+   * <p>If the worker is still running after one TTL (time to live), the client logs a warning with
+   * the worker's stack trace, and continues to wait. Interrupting the calling thread does not end
+   * the wait, and the interrupt flag stays set.
+   *
+   * @param worker the thread to wait for; must not be the calling thread
+   * @param stop asks the worker to end, for example {@code worker::interrupt}
+   * @return true if the worker has ended, and false if it has called {@code System.exit}
    */
   public boolean stopAndJoin(Thread worker, Runnable stop) {
     Objects.requireNonNull(stop, "stop");
@@ -44,14 +55,20 @@ public final class Leadership extends HeldLock {
     return monitor(worker).join();
   }
 
-  /** Lets the listeners finish if this leadership is lost. Precedes each close by the client. */
+  /**
+   * If this leadership is lost, waits for its loss listeners. The client calls this before it
+   * closes a leadership, because closing discards the listeners that have not started.
+   */
   void awaitLossListeners() {
     if (isLost()) {
       key().notifier().awaitListeners();
     }
   }
 
-  /** Closes this leadership on behalf of its task. */
+  /**
+   * Closes this leadership on behalf of its task, after waiting for the loss listeners if it was
+   * lost.
+   */
   void resign() {
     awaitLossListeners();
     close();
@@ -61,7 +78,10 @@ public final class Leadership extends HeldLock {
     return key().session().ttl();
   }
 
-  /** Logs the loss of a candidate that stands again, which it cannot once its client is closed. */
+  /**
+   * Logs that the leadership was lost and that the process rejoins the election. Logs nothing if
+   * the client is closed, because the process cannot rejoin then.
+   */
   void logLoss() {
     if (!scheduler().isClosed() && !key().session().hasEndedWithClient()) {
       log.info(
@@ -71,7 +91,10 @@ public final class Leadership extends HeldLock {
     }
   }
 
-  /** Returns a monitor for a thread that has just been asked to end its work for this leader. */
+  /**
+   * Returns a monitor that warns if {@code thread}, which has just been asked to stop working for
+   * this leader, is still running after one TTL.
+   */
   TaskMonitor monitor(Thread thread) {
     return new TaskMonitor(
         scheduler(),

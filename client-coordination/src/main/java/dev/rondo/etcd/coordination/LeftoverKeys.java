@@ -24,17 +24,26 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the keys of released locks that a restore from a backup has brought back. Their session
- * keeps them alive, so everybody would wait for them forever. A restore cannot always be detected,
- * so this looks once in each time to live. Used in the recipes' tasks only.
+ * Finds and deletes leftover lock keys of one session: keys that were released, but have come back,
+ * for example through a restore from a backup. The session's lease keeps such a key alive, so all
+ * other contenders would wait for it forever. The client cannot always detect a restore, so this
+ * class scans the lease's keys once per TTL. Confined to the task loop ({@link Recipes#tasks}).
  *
- * <p>A key without a contender may also be that of a copy of this process, and must stay then. The
- * keys that were released since the last two looks are known by their numbers. Those released
- * before are known by their age: a copy's key that is as old would have been found by one of these
- * looks.
+ * <p>A key without a contender in this process can also belong to a copy of this process, which was
+ * started from the same memory image and shares the lease. Such a key must not be deleted. The scan
+ * tells the two cases apart as follows:
+ *
+ * <ol>
+ *   <li>The number in each key that was released since the scan before last is remembered. A key
+ *       with such a number is a leftover.
+ *   <li>Of all earlier releases, only the latest revision is remembered. A key that was created at
+ *       or before that revision is also a leftover: if a copy had created it, an earlier scan would
+ *       have found it.
+ *   <li>Any other key belongs to a copy.
+ * </ol>
  */
 final class LeftoverKeys {
-  /** The keys that were released between two looks. */
+  /** The keys that were released between two consecutive scans. */
   private static final class Releases {
     final Set<Long> numbers = new HashSet<>();
     Revision newest = Revision.NONE;
@@ -48,16 +57,16 @@ final class LeftoverKeys {
   private final Runnable onCopy;
   private Releases recent = new Releases();
   private Releases earlier = new Releases();
-  private Revision forgotten = Revision.NONE; // when the keys released before those were gone
+  private Revision forgotten = Revision.NONE; // the latest release before those two sets
   private boolean isLooking;
   private @Nullable Timer timer;
 
   /**
-   * Creates an object that does nothing until {@link #start}.
+   * Creates an object that does nothing until {@link #start} is called.
    *
-   * @param unusedNumber returns the number of a key that belongs to the session but has no
-   *     contender
-   * @param onCopy is called when such a key was not made by this process
+   * @param unusedNumber returns the number in a key if the key is one of the session's lock keys
+   *     and has no contender in this process; otherwise returns empty
+   * @param onCopy called when such a key turns out to belong to a copy of this process
    */
   LeftoverKeys(
       Connection connection,
@@ -79,20 +88,25 @@ final class LeftoverKeys {
     this.onCopy = onCopy;
   }
 
-  /** Starts to look, unless that has happened before. */
+  /** Starts the periodic scan, unless it has already been started. */
   void start() {
     if (timer == null) {
       timer = tasks.scheduler().every(lease.ttl(), tasks, this::look);
     }
   }
 
-  /** Notes that the key with this number was gone at a revision. */
+  /**
+   * Records that the key with this number was released, and no longer existed at the revision
+   * {@code deleted}.
+   */
   void released(long number, Revision deleted) {
     recent.numbers.add(number);
     recent.newest = Collections.max(List.of(recent.newest, deleted));
   }
 
-  /** A call that fails is made again the next time. */
+  /**
+   * Scans the lease's keys. A failed call is not retried here, because the next scan repeats it.
+   */
   private void look() {
     if (isLooking) {
       return;
@@ -135,7 +149,11 @@ final class LeftoverKeys {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Forgets numbers even if this user may never look, so that they do not pile up. */
+  /**
+   * Finishes a scan, and forgets the older set of released numbers unless the scan failed with a
+   * transient error. The numbers are forgotten even after other errors, such as a missing
+   * permission, because they would otherwise pile up forever.
+   */
   private void looked(@Nullable Throwable wrapped) {
     isLooking = false;
     if (wrapped == null) {

@@ -7,8 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that processes share: exclusive, for readers, or with several permits. Contenders get it
- * in the order in which they came. Safe for use by many threads.
+ * A distributed lock. Depending on where you get it, it is an {@linkplain CoordinationClient#lock
+ * exclusive lock}, a {@linkplain CoordinationClient#readLock read lock} or a {@linkplain
+ * CoordinationClient#semaphore semaphore}. Each acquisition returns a {@link HeldLock}, which you
+ * close to release the lock. Immutable and thread-safe.
  *
  * <pre>{@code
  * try (HeldLock held = coordination.lock("reports").acquire(Duration.ofSeconds(30))) {
@@ -16,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>It is not reentrant: a thread that acquires it twice waits for itself. {@link FencedLock} is.
+ * <p>The lock is fair: callers get it in the order in which they joined its queue in etcd. A holder
+ * can lose the lock while it is still working; {@link HeldLock} explains how to protect your data.
+ *
+ * <p>The lock is not reentrant: a thread that acquires an exclusive lock twice waits for itself.
+ * For a reentrant lock, use {@link FencedLock}.
  */
 public final class Lock {
   private final Recipes recipes;
@@ -28,72 +34,83 @@ public final class Lock {
   }
 
   /**
-   * Waits until the lock is free, and acquires it.
+   * Blocks until the lock is free, and acquires it. Close the result to release the lock. If the
+   * attempt fails, the client removes its key from the lock's queue.
    *
-   * @param timeout includes the calls to etcd, so zero is never enough; see {@link
-   *     #tryAcquire(Duration)}
-   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if that takes longer than the
-   *     timeout, {@code LEASE_NOT_FOUND} if the session ends meanwhile, or {@code CANCELLED} if the
-   *     thread is interrupted. The attempt leaves nothing behind
+   * @param timeout how long to wait in total, at most 365 days. It includes the requests to etcd,
+   *     so a timeout of zero always fails; use {@link #tryAcquire()} to take a lock only if it is
+   *     free
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the lock is not acquired within
+   *     the timeout, {@code LEASE_NOT_FOUND} if the session ends during the attempt, or {@code
+   *     CANCELLED} if the thread is interrupted
    */
   public HeldLock acquire(Duration timeout) {
     return attempt(timeout).await().orElseThrow();
   }
 
   /**
-   * Acquires the lock as {@link #acquire} does. Cancelling or completing the future ends the
-   * attempt.
+   * Acquires the lock like {@link #acquire}, but without blocking. If you cancel the future or
+   * complete it yourself, the client stops the attempt, and releases the lock if it has just been
+   * acquired.
    */
   public CompletableFuture<HeldLock> acquireAsync(Duration timeout) {
     return attempt(timeout).future(Optional::orElseThrow, recipes.callbacks());
   }
 
   /**
-   * Acquires the lock if it is free: {@link #tryAcquire(Duration)} with a wait of zero. Each try is
-   * a write in etcd's log, even if it fails. So do not poll with it: give it a wait, or ask {@link
-   * #holders} first.
+   * Acquires the lock only if it is free, like {@link #tryAcquire(Duration)} with a wait of zero.
+   *
+   * <p>Do not poll with this method, because every attempt is a write to etcd's Raft log, even if
+   * it fails. Pass a wait instead, or check {@link #holders} first.
    */
   public Optional<HeldLock> tryAcquire() {
     return tryAcquire(Duration.ZERO);
   }
 
   /**
-   * Acquires the lock if it is free, or becomes free within {@code wait}. The calls to etcd have
-   * the timeout of the call settings, so this takes at most that much longer than the wait.
+   * Acquires the lock if it is free, or becomes free within {@code wait}. The wait does not include
+   * the requests to etcd, which use the call timeout. This method can therefore take up to one call
+   * timeout longer than {@code wait}. If the attempt fails, the client removes its key from the
+   * lock's queue.
    *
-   * @param wait for others, from zero to 365 days; a free lock is acquired however short it is
-   * @return empty only if etcd responds at the end of the wait that others hold the lock or are
-   *     ahead in its queue
+   * @param wait how long to wait for other holders, from zero to 365 days. A free lock is acquired
+   *     even with a wait of zero
+   * @return the held lock; empty only if etcd confirms at the end of the wait that others hold the
+   *     lock or are ahead in its queue
    * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if etcd does not respond in time,
-   *     {@code LEASE_NOT_FOUND} if the session ends meanwhile, or {@code CANCELLED} if the thread
-   *     is interrupted. The attempt leaves nothing behind
+   *     {@code LEASE_NOT_FOUND} if the session ends during the attempt, or {@code CANCELLED} if the
+   *     thread is interrupted
    */
   public Optional<HeldLock> tryAcquire(Duration wait) {
     return tryAttempt(wait).await();
   }
 
   /**
-   * Acquires the lock as {@link #tryAcquire()} does. Cancelling or completing the future ends the
-   * attempt.
+   * Acquires the lock like {@link #tryAcquire()}, but without blocking. If you cancel the future or
+   * complete it yourself, the client stops the attempt, and releases the lock if it has just been
+   * acquired.
    */
   public CompletableFuture<Optional<HeldLock>> tryAcquireAsync() {
     return tryAcquireAsync(Duration.ZERO);
   }
 
   /**
-   * Acquires the lock as {@link #tryAcquire(Duration)} does. Cancelling or completing the future
-   * ends the attempt.
+   * Acquires the lock like {@link #tryAcquire(Duration)}, but without blocking. If you cancel the
+   * future or complete it yourself, the client stops the attempt, and releases the lock if it has
+   * just been acquired.
    */
   public CompletableFuture<Optional<HeldLock>> tryAcquireAsync(Duration wait) {
     return tryAttempt(wait).future(held -> held, recipes.callbacks());
   }
 
   /**
-   * Asks etcd who holds this lock now. Those who wait are left out. An exclusive lock and the read
-   * lock of its name have the same holders: one writer, or readers. A holder that has crashed is
-   * listed until its session expires.
+   * Asks etcd who currently holds this lock. Processes that are only waiting are not included. A
+   * holder that has crashed is listed until its session's lease expires.
    *
-   * @return the oldest holder first; empty if the lock is free
+   * <p>The exclusive lock and the read lock with the same name return the same list, which contains
+   * either one writer or the current readers.
+   *
+   * @return the holders, oldest first; empty if the lock is free
    */
   public List<LockHolder> holders() {
     return role.holders(recipes.kv().get(role.keys()).kvs());

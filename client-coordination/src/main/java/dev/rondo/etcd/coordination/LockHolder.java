@@ -5,14 +5,14 @@ import dev.rondo.etcd.api.LeaseId;
 import java.util.Optional;
 
 /**
- * A holder of a lock, as {@link Lock#holders} has found it.
+ * Describes one holder of a lock at the time of a call to {@link Lock#holders}.
  *
- * @param name what the holder has set with {@link CoordinationClient#withHolderName}; empty if it
- *     has not, as with Go's client and {@code etcdctl}
- * @param key the holder's key; deleting it takes the lock away
- * @param lease that of the holder's session
- * @param token the holder's {@link HeldLock#token}
- * @param isReader whether it holds a {@linkplain CoordinationClient#readLock read lock}
+ * @param name the name that the holder has set with {@link CoordinationClient#withHolderName};
+ *     empty if it has set none, which is always the case for etcd's Go client and {@code etcdctl}
+ * @param key the holder's lock key; if you delete that key, the holder loses the lock
+ * @param lease the lease of the holder's session
+ * @param token the holder's {@linkplain HeldLock#token fencing token}
+ * @param isReader whether the holder has a {@linkplain CoordinationClient#readLock read lock}
  */
 public record LockHolder(
     Optional<String> name, Bytes key, LeaseId lease, long token, boolean isReader) {

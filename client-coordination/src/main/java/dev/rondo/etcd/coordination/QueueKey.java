@@ -20,11 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a contender in the queue of a lock, until it is certainly gone. Its state is changed
- * in the recipes' tasks only.
+ * One contender's key in the queue of a lock or an election. This class detects the loss of the key
+ * while the lock is held. After the contender has left, it keeps cleaning up until the key is
+ * certainly gone. Its state changes only in the task loop ({@link Recipes#tasks}).
  */
 final class QueueKey {
-  /** Most locks are released before this time, and then cost neither a watch nor a read. */
+  /**
+   * How long a holder waits before it starts to watch its own key. Most locks are released sooner,
+   * and so need neither a watch nor a read.
+   */
   private static final Duration WATCH_DELAY = Duration.ofMillis(50);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -80,17 +84,20 @@ final class QueueKey {
     mayExist();
   }
 
-  /** An attempt to put the key may have been applied. */
+  /** Records that a put of the key may have been applied, so the key has to be deleted later. */
   void mayExist() {
     this.mayExist = true;
   }
 
-  /** An attempt to put the key was not answered, and may still be applied. */
+  /** Records that a put of the key got no response, and may still be applied at any later time. */
   void mayAppearLater() {
     this.mayAppearLater = true;
   }
 
-  /** Returns a future that completes when the key is lost, without a release by its holder. */
+  /**
+   * Returns a future that completes when the key is lost. It does not complete when the holder
+   * releases the lock.
+   */
   CompletableFuture<Void> loss() {
     return notifier.loss();
   }
@@ -99,7 +106,7 @@ final class QueueKey {
     return notifier;
   }
 
-  /** Returns whether the contender has left. The key may still have to be deleted. */
+  /** Returns whether the removal of the key has started. The key may still exist in etcd. */
   boolean isRemoved() {
     return isRemoved;
   }
@@ -108,15 +115,21 @@ final class QueueKey {
     return found.kvs().stream().anyMatch(this::isIntact);
   }
 
-  /** Other contenders do not wait for a key that was overwritten without its lease. */
+  /**
+   * Returns whether {@code stored} is still the key that this contender created. The lease must
+   * match too, because other contenders do not wait for a key that was overwritten without its
+   * lease.
+   */
   private boolean isIntact(KeyValue stored) {
     return stored.createRevision().equals(created) && stored.lease().equals(session.lease());
   }
 
   /**
-   * Notifies the holder of a loss. Every end that the application has not asked for begins here.
+   * Notifies the holder that the lock is lost. Every end of a lock that the application did not ask
+   * for goes through this method.
    *
-   * @return completes in the recipes' tasks when the key may be deleted, or its lease revoked
+   * @return a future that completes in the task loop once the holder has stopped or has run out of
+   *     time. Only then may the client delete the key or revoke its lease
    */
   CompletableFuture<Void> lose() {
     stopWatching();
@@ -124,14 +137,13 @@ final class QueueKey {
   }
 
   /**
-   * Deletes the key, and tries again until that succeeds or the session ends.
+   * Deletes the key, and retries until the deletion succeeds or the session ends.
    *
-   * <p>An attempt to put the key that was not answered may still be applied, for example when a
-   * frozen member continues. Everybody would wait for that key, so it is watched for until the
-   * session ends.
+   * <p>A put of the key that got no response may still be applied after the deletion, for example
+   * when a frozen member resumes. All other contenders would wait for that key. So after such a
+   * put, the client watches for the key until the session ends, and deletes it again if it appears.
    *
-   * @param wait completes when the first attempt to delete the key has ended, or earlier during an
-   *     outage
+   * @param wait completed when the first deletion attempt has finished, or earlier during an outage
    */
   void remove(ObservedCall observed, CompletableFuture<Void> wait) {
     var unused =
@@ -142,14 +154,18 @@ final class QueueKey {
   }
 
   /**
-   * Deletes the key as {@link #remove(ObservedCall, CompletableFuture)} does, with no caller who
-   * waits. Others may wait for the key, so a caller's short timeout must not cut this off.
+   * Deletes the key like {@link #remove(ObservedCall, CompletableFuture)}, but in the background,
+   * with no caller waiting. The request gets at least the default call timeout, even if the
+   * caller's timeout is shorter, because other contenders may be waiting for the key to go.
    */
   void remove() {
     remove(new CompletableFuture<>());
   }
 
-  /** Does the same, and completes {@code attempted} when the first attempt has ended. */
+  /**
+   * Deletes the key like {@link #remove()}, and completes {@code attempted} when the first attempt
+   * has finished.
+   */
   void remove(CompletableFuture<Void> attempted) {
     Duration timeout =
         Durations.max(recipes.kv().settings().timeout(), CallSettings.DEFAULT.timeout());
@@ -177,7 +193,7 @@ final class QueueKey {
     if (created.equals(Revision.NONE)
         && failure instanceof EtcdException known
         && known.code() == Code.PERMISSION_DENIED) {
-      session.remove(this, Revision.NONE); // who may not delete the key cannot have put it
+      session.remove(this, Revision.NONE); // no write permission, so the put was rejected too
     } else if (deleted == null) {
       later(this::remove);
     } else if (mayAppearLater) {
@@ -198,8 +214,8 @@ final class QueueKey {
   }
 
   /**
-   * Notices when somebody else deletes the key: by hand, by revoking its lease, or by restoring a
-   * backup.
+   * Starts watching the key after a short delay, to detect that somebody else has removed it: by
+   * deleting it, by revoking its lease, or by restoring a backup.
    */
   void watchForLoss() {
     watchAfter(WATCH_DELAY);
@@ -209,7 +225,11 @@ final class QueueKey {
     watchTimer = recipes.tasks().after(delay, this::watch);
   }
 
-  /** Reads the key once it is watched. Unlike its history, that also shows a restore. */
+  /**
+   * Watches the key, and reads it once the watch has been created. The read finds a loss that
+   * happened before the watch started. Unlike replaying the key's history, it also detects that a
+   * restore has removed the key.
+   */
   private void watch() {
     watches.add(
         recipes.background(),
@@ -255,14 +275,17 @@ final class QueueKey {
     }
   }
 
-  /** Somebody else has deleted or overwritten the key. */
+  /** Handles the discovery that somebody else has deleted or overwritten the key. */
   void lost() {
     if (!isRemoved && !loss().isDone()) {
       loseAndRemove();
     }
   }
 
-  /** Notifies the holder of a loss, and then deletes the key with no caller who waits. */
+  /**
+   * Notifies the holder of a loss, and deletes the key in the background once the holder has
+   * stopped.
+   */
   void loseAndRemove() {
     var attempted = new CompletableFuture<Void>();
     notifier.trackRelease(attempted);
@@ -270,9 +293,9 @@ final class QueueKey {
   }
 
   /**
-   * Notifies the holder of a loss, and then deletes the key.
+   * Notifies the holder of a loss, and deletes the key once the holder has stopped.
    *
-   * @param wait completes as in {@link #remove(ObservedCall, CompletableFuture)}
+   * @param wait completed as described in {@link #remove(ObservedCall, CompletableFuture)}
    */
   void abandon(CompletableFuture<Void> wait) {
     if (isRemoved || loss().isDone()) {

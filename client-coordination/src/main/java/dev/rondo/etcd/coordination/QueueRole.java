@@ -16,23 +16,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a contender takes part in the queue of a name. The queue consists of the contenders' keys
- * below {@code name/}, in the order of their create revisions, as in Go's {@code concurrency}
- * package and {@code etcdctl}.
+ * Describes how a contender takes part in the queue of a lock or an election: what its key looks
+ * like, and which other keys it has to wait for. The queue consists of the contenders' keys under
+ * {@code name/}, ordered by create revision, as in {@code etcdctl} and the {@code concurrency}
+ * package of etcd's Go client.
  *
- * @param operation what is acquired, for messages
+ * @param operation what is being acquired, such as "lock", for messages
  * @param name the name of the lock or election
- * @param permits how many contenders may hold at a time
- * @param isReader whether the contender waits only for writers; their keys begin with a hexadecimal
- *     digit or its sign, those of readers with {@code r}
+ * @param permits how many contenders may hold the lock at the same time
+ * @param isReader whether the contender wants a read lock, and so waits only for writers. After
+ *     {@code name/}, a reader's key begins with {@code r}, and a writer's key with its lease ID,
+ *     that is, with a hexadecimal digit or a minus sign
  * @param value the value of the contender's key
  */
 record QueueRole(String operation, String name, int permits, boolean isReader, Bytes value) {
-  private static final String READER = "r"; // begins the last part of a reader's key
+  private static final String READER = "r"; // follows "name/" in a reader's key
   private static final Pattern KEY_END =
       Pattern.compile("/" + READER + "?([0-9a-f]+)-([0-9]{1,18})(?:@([^/]+))?$");
   private static final Pattern HOLDER_NAME = Pattern.compile("[^/\\p{Cc}\\p{Cs}]{1,128}");
-  private static final String PERMITS = "permits: "; // begins the value of a semaphore's key
+  private static final String PERMITS = "permits: "; // prefix of a semaphore key's value
   private static final Pattern PERMITS_VALUE = Pattern.compile(PERMITS + "([1-9][0-9]{0,9})");
 
   QueueRole {
@@ -46,13 +48,19 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
     return new QueueRole("semaphore", name, permits, false, Bytes.utf8(PERMITS + permits));
   }
 
-  /** Returns the number of permits that a contender uses; 1 unless it is one of a semaphore. */
+  /**
+   * Returns the number of permits that is stored in a contender's key, or 1 if the key does not
+   * belong to a semaphore.
+   */
   static long permitsOf(KeyValue contender) {
     Matcher value = PERMITS_VALUE.matcher(contender.value().utf8());
     return value.matches() ? Long.parseLong(value.group(1)) : 1;
   }
 
-  /** A slash would make the key one of a longer name, which nobody here waits for. */
+  /**
+   * Validates a holder name. Slashes are forbidden because the key would then appear to belong to a
+   * lock with a longer name, and the contenders for this lock would not wait for it.
+   */
   static void checkHolderName(String name) {
     if (!HOLDER_NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
       throw new IllegalArgumentException(
@@ -63,16 +71,20 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
   }
 
   /**
-   * Returns a new key for an acquisition.
+   * Returns the key for a new acquisition: {@code name/lease-number}, followed by the holder name
+   * if there is one.
    *
-   * @param number different for each acquisition with this lease
+   * @param number unique for each acquisition with this lease
    */
   Bytes key(LeaseId lease, long number, @Nullable String holderName) {
     String owner = hex(lease) + "-" + number + (holderName == null ? "" : "@" + holderName);
     return Bytes.utf8(name + "/" + (isReader ? READER : "") + owner);
   }
 
-  /** Returns the number in a {@link #key} of any name; empty for other keys. */
+  /**
+   * Extracts the number from a {@link #key} that was made with this lease, whichever lock the key
+   * belongs to. Returns empty for any other key.
+   */
   static OptionalLong number(Bytes key, LeaseId lease) {
     Matcher end = KEY_END.matcher(key.utf8());
     return end.find() && end.group(1).equals(hex(lease))
@@ -80,24 +92,31 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
         : OptionalLong.empty();
   }
 
-  /** Returns an id as Go's client writes it, with a sign if it is negative. */
+  /**
+   * Formats a lease ID in hexadecimal as etcd's Go client does, with a minus sign if the ID is
+   * negative.
+   */
   private static String hex(LeaseId lease) {
     return Long.toString(lease.value(), 16);
   }
 
-  /** Returns the range of the keys of all contenders. */
+  /** Returns the key range that contains the keys of all contenders. */
   KeyRange keys() {
     return KeyRange.prefix(name + "/");
   }
 
-  /** Returns the range of the keys that this contender may have to wait for. */
+  /**
+   * Returns the range of keys that this contender may have to wait for. For a reader, the range
+   * covers only the writers' keys.
+   */
   KeyRange rivals() {
     return isReader ? KeyRange.interval(name + "/-", name + "/g") : keys();
   }
 
   /**
-   * Returns the contenders' keys among those below the name, the oldest first. Whatever else lies
-   * there, such as data or the contenders of a longer name, would never leave the queue.
+   * Returns the contenders' keys among {@code found}, oldest first. Other keys under the prefix,
+   * such as application data or the keys of a lock with a longer name, are ignored, because waiting
+   * for them could block the queue forever.
    */
   List<KeyValue> queue(Collection<KeyValue> found) {
     int start = Bytes.utf8(name + "/").size();
@@ -107,7 +126,7 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
         .toList();
   }
 
-  /** Returns the contenders among {@code found} that wait for nobody, the oldest first. */
+  /** Returns the contenders among {@code found} that currently hold the lock, oldest first. */
   List<LockHolder> holders(Collection<KeyValue> found) {
     List<KeyValue> queue = queue(found);
     if (queue.isEmpty()) {
@@ -130,7 +149,12 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
         end.startsWith("/" + READER));
   }
 
-  /** Returns whether {@code owner}, the end of a key, begins with the id of the key's lease. */
+  /**
+   * Returns whether a key has the form of a contender's key: directly under {@code name/}, and
+   * named after the lease that it is attached to.
+   *
+   * @param owner the part of the key after {@code name/}
+   */
   private static boolean isOfContender(String owner, LeaseId lease) {
     String id = hex(lease);
     return !lease.isNone()

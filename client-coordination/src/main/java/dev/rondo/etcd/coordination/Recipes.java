@@ -23,15 +23,17 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the recipes of one client share.
+ * The dependencies that all <em>recipes</em> of one {@link CoordinationClient} share. A recipe is a
+ * coordination feature, such as a lock, an election or a counter.
  *
- * @param connection the one that all calls use
- * @param kv the client for the application's calls
- * @param background the same client for calls of the recipes, which complete in {@code tasks}
- * @param tasks runs the recipes' own code, one task at a time, and never the application's
- * @param callbacks runs the application's code
- * @param sessions has the current session, and the time to live
- * @param holderName ends the keys of contenders
+ * @param connection the connection for all calls
+ * @param kv the client with the application's call settings
+ * @param background the client for the recipes' own calls, whose futures complete in {@code tasks}
+ * @param tasks the task loop, which runs the recipes' own code one task at a time, and never runs
+ *     application code
+ * @param callbacks the executor for application code, such as listeners
+ * @param sessions provides the current session and the TTL
+ * @param holderName appended to each contender's key; null if the application has set none
  */
 record Recipes(
     Connection connection,
@@ -45,23 +47,32 @@ record Recipes(
     return tasks.scheduler();
   }
 
-  /** Notifies the connection's observers of a call that this thread makes. */
+  /** Tells the connection's call observers that the current thread is starting a call. */
   ObservedCall startObserved(String operation) {
     return CallObservers.of(connection)
         .start(new CallStart(operation, kv.settings().isBackground()));
   }
 
-  /** Warns that something has ended by itself, and has that counted. */
+  /**
+   * Reports that a lock or a campaign has ended by itself, and that the application has no handler
+   * for that. Logs the warning, and emits a connection event so that metrics can count it.
+   */
   void reportUnhandledEnd(String kind, Code code, String warning) {
     ((CallObservers.ObservedConnection) connection).reportUnhandledEnd(kind, code, warning);
   }
 
-  /** Returns the background client for the steps of {@code call}. */
+  /**
+   * Returns the background client, set up so that observers see its requests as steps of {@code
+   * call}.
+   */
   AsyncKvClient stepsOf(ObservedCall call) {
     return call.isOpen() ? background.with(call::addTo) : background;
   }
 
-  /** Returns whether a failure may pass, and the call settings allow waiting for that. */
+  /**
+   * Returns whether a failure is transient, and the call setting {@code waitForReady} allows
+   * waiting for it to go away.
+   */
   boolean isRetryable(@Nullable Throwable failure) {
     return kv.settings().isWaitForReady()
         && failure instanceof EtcdException known
@@ -69,19 +80,22 @@ record Recipes(
         && !(known instanceof MisconfigurationException);
   }
 
-  /** Checks the name of a lock, a group or the like, which becomes a part of its keys. */
+  /**
+   * Validates the name of a lock, an election, a group, a group member or a counter. The name
+   * becomes part of a key.
+   */
   static void checkName(String name) {
     if (Objects.requireNonNull(name, "name").isEmpty()) {
       throw new IllegalArgumentException("name must not be empty");
     }
   }
 
-  /** Checks a time to live before anything is opened with it. */
+  /** Validates a TTL early, before anything is opened with it. */
   static void checkTtl(Duration ttl) {
     LeaseClient.checkTtl(Objects.requireNonNull(ttl, "ttl"));
   }
 
-  /** Returns the same for the keys with a prefix. */
+  /** Returns a copy that works with the keys under {@code prefix}. */
   Recipes namespace(Bytes prefix) {
     return new Recipes(
         connection,
@@ -93,7 +107,7 @@ record Recipes(
         holderName);
   }
 
-  /** Returns the same with other sessions. */
+  /** Returns a copy that gets its sessions from {@code others}. */
   Recipes with(SessionSource others) {
     return new Recipes(connection, kv, background, tasks, callbacks, others, holderName);
   }
@@ -103,8 +117,9 @@ record Recipes(
   }
 
   /**
-   * Returns the same with other call settings. Whether the recipes' own writes may be applied twice
-   * is not for the caller to say.
+   * Returns a copy with other call settings. The background client takes over only some of the
+   * settings. In particular, it ignores {@code idempotent}, because only a recipe knows whether its
+   * own writes may be applied twice.
    */
   Recipes with(CallSettings settings) {
     KvClient changed = kv.with(Objects.requireNonNull(settings, "settings"));
@@ -117,7 +132,10 @@ record Recipes(
     return new Recipes(connection, changed, own, tasks, changed.executor(), sessions, holderName);
   }
 
-  /** Waits for a call of a recipe, which continues if the thread is interrupted. */
+  /**
+   * Blocks until a recipe's call has completed. If the thread is interrupted, this method throws,
+   * but the call continues.
+   */
   <T> T await(CompletableFuture<T> result, String operation) {
     try {
       return scheduler().get(result);

@@ -11,8 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats the attempts of a {@link FencedLock}, whose callers know neither sessions nor a longest
- * timeout. The argument {@code await} blocks for one attempt, and decides what an interrupt does.
+ * Acquires the lock in etcd for a {@link FencedLock}, and retries failed attempts. The JDK's {@code
+ * Lock} interface has no notion of sessions or of a maximum timeout, so this class hides both from
+ * the caller. In each method, the argument {@code await} blocks for one attempt, and determines how
+ * an interrupt is handled.
  */
 final class RetriedLock {
   private static final Logger log = LoggerFactory.getLogger(FencedLock.class);
@@ -25,7 +27,10 @@ final class RetriedLock {
     this.lock = lock;
   }
 
-  /** Outlasts outages and sessions. The result is never empty. */
+  /**
+   * Acquires the lock without a time limit, and retries after an outage or a lost session. The
+   * result is never empty.
+   */
   Optional<HeldLock> acquire(Function<Acquisition<HeldLock>, Optional<HeldLock>> await) {
     while (true) {
       try {
@@ -47,8 +52,9 @@ final class RetriedLock {
   }
 
   /**
-   * Tries again if the session has ended: once even without time left, because the first attempt
-   * may be the one that discovers a revoked lease.
+   * Acquires the lock if it becomes free within {@code wait}, and retries if the session has ended.
+   * One retry is made even if no time is left, because the first attempt may have served only to
+   * discover that the lease was revoked.
    */
   Optional<HeldLock> tryAcquire(
       Duration wait, Function<Acquisition<HeldLock>, Optional<HeldLock>> await) {
@@ -72,7 +78,10 @@ final class RetriedLock {
     }
   }
 
-  /** Returns for how long the wait has been over. */
+  /**
+   * Returns how much time has passed since the end of {@code wait}, or zero if the wait is not over
+   * yet.
+   */
   private Duration overrun(Duration wait, long start) {
     Duration overrun =
         recipes.scheduler().since(start).minus(wait.isNegative() ? Duration.ZERO : wait);
@@ -84,7 +93,10 @@ final class RetriedLock {
     return Durations.clamp(left, Duration.ZERO, Contender.LONGEST);
   }
 
-  /** Leaves an interrupt to the next attempt. One that came earlier does not shorten the pause. */
+  /**
+   * Sleeps before the next attempt. The interrupt flag is preserved for that attempt to handle. A
+   * flag that is already set does not shorten the sleep.
+   */
   private void pause() {
     boolean isInterrupted = Thread.interrupted();
     try {

@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Registers the instances of services, and finds them. None of its methods blocks, or needs etcd to
- * be up. Immutable and safe for use by many threads.
+ * Service discovery: registers the instances of services in etcd, and looks them up. Get a registry
+ * from {@link CoordinationClient#registry}. Its methods never block, and work even while etcd is
+ * unreachable. Immutable and thread-safe.
  *
  * <pre>{@code
  * ServiceRegistry<String> registry = coordination.registry("services/", Codec.utf8());
@@ -24,9 +25,13 @@ import java.util.Objects;
  * }
  * }</pre>
  *
- * <p>The key of an instance is {@code root/service/id}, so a service is also a {@link Group}.
+ * <p>Each instance keeps a {@link ServiceRegistration}, which is its entry in etcd. Each caller
+ * keeps a {@link ServiceDirectory}, which is a local view of the registered instances.
  *
- * @param <T> the type of the instances' values
+ * <p>An instance is stored in the key {@code root/service/id}. Groups use the same layout, so you
+ * can also read a service as a {@link Group}.
+ *
+ * @param <T> the type of each instance's value, such as an address
  */
 public final class ServiceRegistry<T> {
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -45,17 +50,18 @@ public final class ServiceRegistry<T> {
     this.grace = grace;
   }
 
-  /** Returns the prefix of all keys. It ends with a slash, unless it is empty. */
+  /**
+   * Returns the root prefix of all keys in this registry. It ends with a slash, unless it is empty.
+   */
   public String root() {
     return context.root();
   }
 
   /**
-   * Returns a registry whose registrations have this time to live. It is how long a crashed
-   * instance stays listed.
+   * Returns a registry whose registrations use the given TTL (time to live). The TTL determines how
+   * long a crashed instance stays listed. The default is {@link CoordinationClient#ttl}.
    *
-   * @param ttl at least one second, and {@link CoordinationClient#ttl} by default; rounded up to
-   *     whole seconds, and the server may grant more
+   * @param ttl at least one second; rounded up to whole seconds, and etcd may grant a longer TTL
    */
   public ServiceRegistry<T> withTtl(Duration ttl) {
     Recipes.checkTtl(ttl);
@@ -63,12 +69,17 @@ public final class ServiceRegistry<T> {
   }
 
   /**
-   * Returns a registry whose directories keep the last list of a service for this long when all its
-   * instances vanish within a second, because their leases may just have been lost. Registrations
-   * that leave get no grace, and a new instance ends it. A single instance is kept for at most half
-   * a second, unless the directory has missed changes.
+   * Returns a registry whose directories use the given grace period. If all instances of a service
+   * vanish within one second, they may still be running and have only lost their leases. A
+   * directory therefore continues to list them for the grace period, which gives them time to
+   * register again.
    *
-   * @param grace 5 seconds by default; zero for none
+   * <p>An instance that leaves by closing its registration gets no grace period. If a new instance
+   * registers, the grace period ends. If only a single instance has vanished, it stays listed for
+   * at most half a second, unless the directory has missed changes, for example because etcd was
+   * restored from a backup.
+   *
+   * @param grace 5 seconds by default; zero turns the grace period off
    */
   public ServiceRegistry<T> withGrace(Duration grace) {
     if (Objects.requireNonNull(grace, "grace").isNegative()) {
@@ -79,12 +90,15 @@ public final class ServiceRegistry<T> {
   }
 
   /**
-   * Registers an instance until the result is closed. It needs the permission to read and write its
-   * own key, and reads no other.
+   * Registers an instance in the background, and keeps it registered until you close the result. If
+   * authentication is enabled, the etcd user needs permission to read and write the instance's key.
+   * The registration reads no other keys.
    *
-   * @param service may contain slashes, but not end with one
-   * @param id without slashes, and different for each instance. An instance with the same id is
-   *     replaced, and comes back when this one leaves
+   * @param service the service name; may contain slashes, but must not end with a slash
+   * @param id unique within the service, and without slashes. If another instance already has this
+   *     ID, the new instance replaces it, and the other instance comes back when the new instance
+   *     leaves
+   * @param value what callers see for this instance, such as its address
    */
   public ServiceRegistration<T> register(String service, String id, T value) {
     var registration = new LeasedRegistration<>(context, new InstanceKey(service, id), value, ttl);
@@ -93,16 +107,18 @@ public final class ServiceRegistry<T> {
   }
 
   /**
-   * Follows all services until the result is closed. It caches all keys below the root, so keep
-   * other data elsewhere.
+   * Opens a directory of all services, which loads in the background and stays up to date until you
+   * close it. The directory caches all keys under the root prefix, so store other data elsewhere.
    */
   public ServiceDirectory<T> directory() {
     return follow(root().isEmpty() ? KeyRange.all() : KeyRange.prefix(root()));
   }
 
   /**
-   * Follows one service, and those whose names continue its name with a slash, until the result is
-   * closed. It needs no permission for other keys.
+   * Opens a directory of one service, which loads in the background and stays up to date until you
+   * close it. The directory also contains nested services: for {@code orders}, it includes the
+   * service {@code orders/v2}. The etcd user needs read permission only for the keys of these
+   * services.
    */
   public ServiceDirectory<T> directory(String service) {
     return follow(InstanceKey.range(root(), service));

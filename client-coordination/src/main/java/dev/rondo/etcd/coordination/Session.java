@@ -28,23 +28,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lease that is renewed as long as this process lives, and to which its locks belong. When the
- * lease is about to expire, all of them are lost at once, and stay lost.
+ * The lease that keeps distributed locks and leaderships alive. The client renews the lease in the
+ * background. If the process crashes, the lease expires, and other processes can take over. If the
+ * client cannot renew the lease, it ends the session shortly before the lease can expire, and all
+ * of the session's locks and leaderships are lost permanently. Thread-safe.
  *
- * <p>By default, the recipes of a client share one session with a time to live of 10 seconds, which
- * is opened when it is needed and given up when it is idle. A session of your own has another time
- * to live, or separates parts of an application from each other:
+ * <p>You usually do not have to manage sessions. By default, the locks and elections of a client
+ * share one session with a TTL (time to live) of 10 seconds, which the client opens when it is
+ * needed and ends when it is idle. To change only the TTL, use {@link CoordinationClient#withTtl}.
+ * Open your own session if one part of your application should not share a lease with the other
+ * parts:
  *
  * <pre>{@code
  * try (Session session = coordination.session(Duration.ofSeconds(30))) {
  *   Lock lock = coordination.with(session).lock("reports");
  * }
  * }</pre>
+ *
+ * <p>The client does not replace a session that you have opened. Once {@link #isAlive} returns
+ * false, open a new session.
  */
 public final class Session implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
 
-  private static final long NUMBERS = 1_000_000_000_000L; // of one session
+  private static final long NUMBERS = 1_000_000_000_000L; // key numbers available per session
   static final String LEASE_GONE = "etcd no longer has its lease";
   private static final String CLIENT_CLOSED = "the client was closed";
 
@@ -55,22 +62,28 @@ public final class Session implements AutoCloseable {
   private final LeftoverKeys leftovers;
   private final OutageWait releaseWait;
 
-  /** Random, so that no key of the application looks like one of a lock. */
+  /**
+   * The start of this session's range of key numbers. All numbers in the range begin with the same
+   * six random digits, so that a key which the application attaches to the lease is not mistaken
+   * for a leftover lock key.
+   */
   private final long firstNumber;
 
-  private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; used by tasks only
-  private final AtomicReference<@Nullable String> endReason = new AtomicReference<>(); // the first
-  private volatile boolean wasClosed; // by the application
-  private boolean isCleanedUp; // used by tasks only
+  private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; task loop only
+  // first one wins
+  private final AtomicReference<@Nullable String> endReason = new AtomicReference<>();
+  private volatile boolean wasClosed; // whether the application has called close()
+  private boolean isCleanedUp; // task loop only
 
   /**
-   * Creates a session.
+   * Creates a session for a lease that has already been granted.
    *
-   * @param margin how long before the lease may expire the session ends
-   * @param tasks runs one task at a time
+   * @param margin how long before the lease can expire the session ends, if the lease is not
+   *     renewed
+   * @param tasks the task loop ({@link Recipes#tasks})
    */
   Session(Connection connection, KeptLease lease, Duration margin, TaskLoop tasks) {
-    Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
+    Duration most = lease.ttl().dividedBy(3); // etcd may have granted more than was requested
     if (margin.compareTo(most) > 0) {
       throw new IllegalArgumentException(
           "margin must be at most %s, a third of the granted TTL, but was %s"
@@ -88,14 +101,16 @@ public final class Session implements AutoCloseable {
     var unused = lease.whenLost().whenComplete((loss, closed) -> leaseEnded());
   }
 
-  /** Returns the lease of this session. */
+  /** Returns the ID of this session's lease. */
   public LeaseId lease() {
     return lease.id();
   }
 
   /**
-   * Returns whether the session has time left. Once false, it stays false, even if the lease turns
-   * out to be alive.
+   * Returns whether the session can still be used. A session ends when it is closed, when its lease
+   * is lost, or when its lease is about to expire by this process's clock. This method sends no
+   * request to etcd. Once it has returned false, it always returns false, even if the lease turns
+   * out to have survived.
    */
   public boolean isAlive() {
     if (!isOver() && (!lease.isAlive() || lease.status().remaining().compareTo(margin) <= 0)) {
@@ -105,8 +120,10 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Ends the session: revokes its lease, which releases everything that is held with it. Waits as
-   * {@link KeptLease#close()} does. Closing it again has no effect.
+   * Ends the session and revokes its lease, which deletes the keys of all its locks and
+   * leaderships. Release your locks first, because a lock that is still held counts as {@linkplain
+   * HeldLock#onLoss lost}. This method waits for etcd in the same way as {@link KeptLease#close()}.
+   * Calling it again has no effect.
    */
   @Override
   public void close() {
@@ -116,7 +133,10 @@ public final class Session implements AutoCloseable {
     tasks.execute(this::cleanUp);
   }
 
-  /** Ends the session before its lease can expire, or because that no longer exists. */
+  /**
+   * Ends the session because its lease is about to expire, has been lost, or was closed together
+   * with the client.
+   */
   private void leaseEnded() {
     LeaseStatus status = lease.status();
     if (status.state() == LeaseState.LOST || status.state() == LeaseState.CLOSED) {
@@ -146,8 +166,9 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Notifies the holders, and revokes the lease once they have stopped. The lease may still be
-   * alive, and other processes would wait for keys that nobody holds.
+   * Notifies the holders that their locks are lost, and revokes the lease once they have stopped.
+   * The revocation is needed because the lease may still be alive in etcd, and other processes
+   * would then wait for locks that nobody holds.
    */
   private void cleanUp() {
     if (isCleanedUp) {
@@ -164,8 +185,10 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Ends the session without revoking its lease, which a copy of this process uses as well. If both
-   * renewed it, the keys of one that dies would stay for as long as the other one lives.
+   * Ends the session because a copy of this process, started from the same memory image, uses the
+   * same lease. This process stops renewing the lease and deletes its own keys, but does not revoke
+   * the lease, which the copy still needs. If both processes kept renewing it and one of them died,
+   * the survivor would keep the dead process's locks alive.
    */
   private void leaveToCopy() {
     if (!isOver()) {
@@ -182,14 +205,15 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Returns whether a lock is held or waited for. */
+  /** Returns whether anybody holds or is waiting for a lock or a leadership in this session. */
   boolean hasContenders() {
     return queueKeys.values().stream().anyMatch(key -> !key.isRemoved());
   }
 
   /**
-   * Ends a session without contenders. The lease is left to expire, because a copy of this process
-   * may use it. It is revoked only if it may still have a key, for which others would wait.
+   * Ends a shared session that is idle. The lease is normally left to expire, because a copy of
+   * this process may be using it. It is revoked only if a lock key may still be attached to it,
+   * since other processes would wait for that key.
    */
   void endIdle() {
     if (!isOver() && queueKeys.isEmpty()) {
@@ -223,7 +247,10 @@ public final class Session implements AutoCloseable {
     return connection.equals(other);
   }
 
-  /** Checks what can be checked before a lease is granted. */
+  /**
+   * Validates the arguments as far as possible before the lease is granted. The upper limit of the
+   * margin depends on the granted TTL, so the constructor checks that limit.
+   */
   static void check(Duration ttl, Duration margin) {
     Recipes.checkTtl(ttl);
     if (Objects.requireNonNull(margin, "margin").isNegative()) {
@@ -232,12 +259,12 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Returns the default margin: a tenth of the time to live. */
+  /** Returns the default margin, which is a tenth of the TTL. */
   static Duration margin(Duration ttl) {
     return Objects.requireNonNull(ttl, "ttl").dividedBy(10);
   }
 
-  /** Returns this session, or a failure if it has ended. */
+  /** Returns a completed future with this session, or a failed future if the session has ended. */
   CompletableFuture<Session> whenOpen() {
     return isAlive()
         ? CompletableFuture.completedFuture(this)
@@ -250,12 +277,18 @@ public final class Session implements AutoCloseable {
                 null));
   }
 
-  /** Returns a number for the next key. It is drawn now, so that a copy draws another one. */
+  /**
+   * Returns the number for a new lock key. Each number is drawn at random rather than counted, so
+   * that copies of a process image do not produce the same numbers.
+   */
   long nextNumber() {
     return firstNumber + tasks.scheduler().uniqueId() % NUMBERS;
   }
 
-  /** Notifies {@code key} when this session ends. */
+  /**
+   * Registers {@code key}, so that it is reported as lost when this session ends. If the session
+   * has already ended, that happens immediately.
+   */
   void add(QueueKey key) {
     if (isOver()) {
       var unused = key.lose();
@@ -266,9 +299,10 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Stops notifying {@code key}.
+   * Unregisters a key that no longer exists in etcd.
    *
-   * @param deleted a revision at which the key was gone; {@link Revision#NONE} if it was never put
+   * @param deleted a revision at which the key no longer existed, or {@link Revision#NONE} if it
+   *     was never put
    */
   void remove(QueueKey key, Revision deleted) {
     queueKeys.remove(key.number());
@@ -276,7 +310,8 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Returns the number of a key that has the form of this session's keys, but no contender here.
+   * Returns the number in {@code key} if it is one of this session's lock keys, but has no
+   * contender in this process. Returns empty otherwise.
    */
   private OptionalLong unusedNumber(Bytes key) {
     return QueueRole.number(key, lease()).stream()

@@ -6,15 +6,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the locks and elections of one client get their session.
+ * Provides the session for the locks and elections of one client: either the session that the
+ * application has supplied, or a shared session with the client's TTL.
  *
- * @param leases opens a shared session
- * @param ttl the client's time to live
- * @param given the application's own session; null to use a shared one
+ * @param leases used to open a shared session
+ * @param ttl the client's TTL
+ * @param given the session that the application has supplied, or null to use a shared session
  */
 record SessionSource(
     SharedSessions shared, LeaseClient leases, Duration ttl, @Nullable Session given) {
-  /** Returns the current session. Called in the recipes' tasks, where the future completes. */
+  /**
+   * Returns the current session. Must be called in the task loop, where the future also completes.
+   */
   CompletableFuture<Session> get() {
     return given == null ? shared.get(ttl, leases) : given.whenOpen();
   }

@@ -9,17 +9,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The sessions that a client shares with all clients derived from it, one for each time to live.
- * Nobody can close them, so each is opened when it is needed, and given up when it is idle. Used in
- * the recipes' tasks only.
+ * The sessions that a client shares with all clients derived from it, one for each TTL. The
+ * application has no handle with which to close them, so each session is opened on demand and ended
+ * when it is idle. Confined to the task loop ({@link Recipes#tasks}).
  */
 final class SharedSessions {
-  /** A session is given up if it was not used between two checks. */
+  /**
+   * How often to check whether a session is idle. A session ends if it has not been used between
+   * two checks.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
   private static final class Shared {
     final CompletableFuture<Session> session = new CompletableFuture<>();
-    boolean wasUsed; // at the last check or since
+    boolean wasUsed; // at or since the last check
 
     boolean hasEnded() {
       return session.isCompletedExceptionally() || (session.isDone() && !session.join().isAlive());
@@ -36,12 +39,12 @@ final class SharedSessions {
   }
 
   /**
-   * Returns the session with this time to live.
+   * Returns the shared session with this TTL.
    *
-   * @param leases opens it if there is none
+   * @param leases used to open a new session if there is none, or if the last one has ended
    */
   CompletableFuture<Session> get(Duration ttl, LeaseClient leases) {
-    long seconds = ttl.plusSeconds(1).minusNanos(1).toSeconds(); // rounded up, as the lease's are
+    long seconds = ttl.plusSeconds(1).minusNanos(1).toSeconds(); // rounded up, like a lease's TTL
     Shared shared = bySeconds.get(seconds);
     if (shared == null || shared.hasEnded()) {
       shared = new Shared();
@@ -52,7 +55,10 @@ final class SharedSessions {
     return shared.session;
   }
 
-  /** Fails with the exception of the call itself, which a dependent stage would wrap. */
+  /**
+   * Opens the session. If that fails, the session's future gets the call's own exception rather
+   * than the {@code CompletionException} in which a dependent stage wraps it.
+   */
   private void open(long seconds, Shared shared, LeaseClient leases) {
     var unused =
         leases

@@ -1,14 +1,26 @@
 /**
- * Locks, elections, groups, service registries and counters. Begin with {@link
- * dev.rondo.etcd.coordination.CoordinationClient}.
+ * Distributed locks, leader election, group membership, service discovery and counters. Start with
+ * {@link dev.rondo.etcd.coordination.CoordinationClient}.
  *
- * <p>Locks, semaphores and elections are queues of keys, which {@code Contender} joins and waits
- * in, for as long as its {@code ContenderTimer} allows.
+ * <p>For maintainers: locks, semaphores and elections all use a queue of keys in etcd, in which the
+ * oldest key holds the lock. These internal classes implement it:
  *
- * <p>{@code QueueRole} says for which older keys it waits, {@code QueueKey} removes its key
- * whatever happens, and {@code LeftoverKeys} finds those of a restore or a copy. {@code
- * holder.LossNotifier} lets a holder stop before the client deletes the key of a lost lock. {@code
- * Delivery} hands results to the application, or releases them if that has given up.
+ * <ul>
+ *   <li>{@code Contender} is one attempt to acquire a lock. It joins the queue and waits for its
+ *       turn, within the time limits of its {@code ContenderTimer}.
+ *   <li>{@code QueueRole} defines the key format, and which older keys a contender has to wait for.
+ *   <li>{@code QueueKey} detects the loss of a contender's key, and makes sure that the key is
+ *       deleted in the end.
+ *   <li>{@code LeftoverKeys} finds keys that a restore has brought back, or that a copy of the
+ *       process has created.
+ *   <li>{@code holder.LossNotifier} gives a holder time to stop before the client deletes the key
+ *       of a lost lock.
+ *   <li>{@code Delivery} passes a result to the application, or releases the result if the
+ *       application has cancelled its future.
+ * </ul>
+ *
+ * <p>Their mutable state is mostly confined to the <em>task loop</em>, {@code Recipes.tasks}, which
+ * runs one task at a time.
  */
 @NullMarked
 package dev.rondo.etcd.coordination;

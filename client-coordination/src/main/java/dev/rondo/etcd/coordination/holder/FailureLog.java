@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Logs a failure that the state of the cluster explains in one line, and any other with its stack
- * trace. An exception of the application always gets its stack trace, whether it wraps an exception
- * of the client, is the cause of one, or is suppressed by one.
+ * Logs failures of leader tasks, loss listeners and election attempts, with a stack trace only
+ * where it helps. An etcd error that the state of the cluster explains, such as a timeout, is
+ * logged as a single line. Any other failure gets its stack trace. So does any failure that
+ * involves an application exception, whether as the wrapper, the cause or a suppressed exception.
  */
 public final class FailureLog {
   private FailureLog() {}
@@ -28,7 +29,10 @@ public final class FailureLog {
     }
   }
 
-  /** Returns whether {@code thrown} only shows that a thread was interrupted or a client closed. */
+  /**
+   * Returns whether {@code thrown} merely reports an interrupt, a cancellation or a closed client,
+   * with no application exception attached.
+   */
   public static boolean isOnlyStop(Throwable thrown) {
     Throwable failure = unwrapped(thrown);
     return (failure instanceof InterruptedException && hidesNothing(failure))
@@ -36,14 +40,21 @@ public final class FailureLog {
         || isOnly(Code.CLOSED, thrown);
   }
 
-  /** Returns whether {@code thrown} only shows that a call has failed with this code. */
+  /**
+   * Returns whether {@code thrown} merely reports that a call failed with this code, with no
+   * application exception attached.
+   */
   public static boolean isOnly(Code code, Throwable thrown) {
     return unwrapped(thrown) instanceof EtcdException known
         && known.code() == code
         && hidesNothing(known);
   }
 
-  /** Removes the wrapper of a future, or one around an interrupt, if the wrapper adds nothing. */
+  /**
+   * Returns the cause of {@code thrown} if {@code thrown} only wraps a future's failure or an
+   * {@code InterruptedException}, and has neither its own message nor suppressed exceptions.
+   * Otherwise returns {@code thrown}.
+   */
   private static Throwable unwrapped(Throwable thrown) {
     Throwable cause = thrown.getCause();
     boolean isWrapper =
@@ -59,10 +70,11 @@ public final class FailureLog {
   }
 
   /**
-   * Returns whether no exception of the application is attached to {@code failure}. The client
-   * itself attaches earlier attempts as suppressed exceptions, and network errors as causes. But
-   * the cause of {@code CANCELLED} may come from an interceptor, and that of {@code GUARD_FAILED}
-   * from the task of {@code Election.lead}.
+   * Returns whether no application exception is attached to {@code failure}, so that omitting the
+   * stack trace hides nothing. The client itself attaches earlier attempts as suppressed
+   * exceptions, and network errors as causes, and those do not count. But the cause of {@code
+   * CANCELLED} may come from an interceptor, and the cause of {@code GUARD_FAILED} may come from
+   * the task of {@code Election.lead}.
    */
   private static boolean hidesNothing(Throwable failure) {
     if (!(failure instanceof EtcdException known)) {

@@ -39,15 +39,15 @@ public final class LossNotifier {
   private final Queue<Registration> listeners = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> taskEnd = CompletableFuture.completedFuture(null);
   private volatile @Nullable Thread taskThread;
-  private volatile @Nullable Thread notifyingThread; // a direct executor runs the listeners on it
+  private volatile @Nullable Thread notifyingThread; // with a direct executor, listeners run here
   private volatile boolean isClosed;
 
   /**
    * Creates a notifier.
    *
-   * @param tasks the recipes' tasks
-   * @param callbacks the application's executor
-   * @param name describes the lock in the log
+   * @param tasks the coordination client's task loop
+   * @param callbacks the application's executor, which runs the listeners
+   * @param name describes the lock in log messages
    */
   public LossNotifier(TaskLoop tasks, Executor callbacks, Supplier<String> name) {
     this.tasks = tasks;
@@ -55,7 +55,7 @@ public final class LossNotifier {
     this.name = name;
   }
 
-  /** Returns a future that completes as soon as the lock is lost, in the recipes' tasks. */
+  /** Returns a future that completes in the task loop as soon as the lock is lost. */
   public CompletableFuture<Void> loss() {
     return loss;
   }
@@ -72,21 +72,31 @@ public final class LossNotifier {
   }
 
   /**
-   * Makes a loss wait for a leader's task, as for a listener. To be called on the task's thread.
+   * Registers a leader's task, so that after a loss the client waits for the task as well as for
+   * the listeners. Must be called on the task's thread.
+   *
+   * @param end completes when the task has ended
    */
   public void setTaskEnd(CompletableFuture<Void> end) {
     taskEnd = end.copy();
     taskThread = Thread.currentThread();
   }
 
-  /** Makes a close of the client wait for {@code release}, which follows {@link #notifyLoss}. */
+  /**
+   * Makes closing the client wait for {@code release}, the deletion of the lock key that follows
+   * {@link #notifyLoss}.
+   */
   public void trackRelease(CompletableFuture<Void> release) {
     tasks.scheduler().closeWait().trackDelayed(release, STOP_TIMEOUT, this::atClientClose);
   }
 
   /**
-   * Counts a listener or a task as finished if it closes the client. Otherwise the close and the
-   * release would wait for each other.
+   * Runs on the thread that closes the client. If that thread is running a listener or the leader's
+   * task, this counts the listener or task as finished. Otherwise, the close and the release would
+   * wait for each other.
+   *
+   * @return false if the close should not wait for the release, because the task loop is stuck in a
+   *     listener that is closing the client or has called {@code System.exit}
    */
   private boolean atClientClose() {
     Thread closing = Thread.currentThread();
@@ -109,9 +119,11 @@ public final class LossNotifier {
   }
 
   /**
-   * Notifies the holder, unless that has happened before. To be called in the recipes' tasks.
+   * Notifies the holder of the loss, unless it has already been notified. Must be called in the
+   * task loop.
    *
-   * @return completes in the recipes' tasks, when the holder has stopped or its time is up
+   * @return a future that completes in the task loop when the holder has stopped, or after {@link
+   *     #STOP_TIMEOUT}
    */
   public CompletableFuture<Void> notifyLoss() {
     notifyingThread = Thread.currentThread();
@@ -158,12 +170,13 @@ public final class LossNotifier {
   }
 
   /**
-   * Blocks until the listeners of a lost lock have finished or their time is up. The client calls
-   * this before it closes a lock by itself, because closing drops the listeners that have not
-   * started.
+   * Blocks until the listeners of a lost lock have finished, for at most {@link #STOP_TIMEOUT}. The
+   * client calls this before it closes a lock on its own initiative, because closing discards the
+   * listeners that have not started.
    *
-   * <p>The application's executor may be waiting for the leader's task, or be stuck in {@code
-   * System.exit}. So after half of the time, the remaining listeners start on the client's threads.
+   * <p>The application's executor may be unable to start the listeners, because it is waiting for
+   * the leader's task or is stuck in {@code System.exit}. So after half of the timeout, the
+   * remaining listeners are started on the client's own threads.
    */
   public void awaitListeners() {
     CloseWait wait = tasks.scheduler().closeWait();
@@ -173,7 +186,7 @@ public final class LossNotifier {
     wait.await(finished, STOP_TIMEOUT.dividedBy(2));
   }
 
-  /** Drops the listeners that have not started, and those that are added later. */
+  /** Discards the listeners that have not started yet, and any listeners that are added later. */
   public void close() {
     isClosed = true;
     listeners.forEach(Registration::close);

@@ -4,26 +4,27 @@ import dev.rondo.etcd.api.EtcdException;
 import java.util.Optional;
 
 /**
- * Where a {@link ServiceDirectory} stood at one moment.
+ * A snapshot of the status of a {@link ServiceDirectory}.
  *
- * @param state its state
- * @param failure why the last attempt to read etcd failed, or why it has ended
+ * @param state whether the directory is loaded and up to date
+ * @param failure why the last attempt to read from etcd failed, or why the directory has ended;
+ *     empty if there is no such failure
  */
 public record DirectoryStatus(State state, Optional<EtcdException> failure) {
   /** The state of a directory. */
   public enum State {
-    /** The instances were never read. The client keeps trying. */
+    /** The instances have not been read yet. The client keeps trying. */
     LOADING,
     /** The directory receives changes as they are made. */
     ACTIVE,
     /**
-     * etcd cannot be reached, or refuses to be read. The directory serves its last lists, and the
-     * client keeps trying.
+     * etcd is unreachable or rejects the read. The directory returns the last known instances, and
+     * the client keeps trying.
      */
     STALE,
     /**
-     * The directory or its connection was closed, or it has outgrown the limits of a cache. This is
-     * final.
+     * The directory or its connection was closed, or the directory's data has exceeded the size
+     * limits of a cache. This state is final.
      */
     ENDED
   }

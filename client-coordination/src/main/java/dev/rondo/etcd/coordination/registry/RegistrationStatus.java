@@ -4,10 +4,11 @@ import dev.rondo.etcd.api.EtcdException;
 import java.util.Optional;
 
 /**
- * Where a {@link ServiceRegistration} stood at one moment.
+ * A snapshot of the status of a {@link ServiceRegistration}.
  *
- * @param state its state
- * @param failure why it is still pending or leaving, if an attempt has failed
+ * @param state how far the client has got with registering or removing the instance
+ * @param failure why the last attempt failed, if the registration is still pending or leaving;
+ *     empty if no attempt has failed
  */
 public record RegistrationStatus(State state, Optional<EtcdException> failure) {
   /** The state of a registration, as far as this client knows. */
@@ -20,18 +21,20 @@ public record RegistrationStatus(State state, Optional<EtcdException> failure) {
     /** etcd has the latest value. */
     REGISTERED,
     /**
-     * Another instance has registered with the same id. This one comes back when the other leaves.
+     * Another instance has registered with the same ID, or somebody has overwritten the entry
+     * without keeping its lease. This instance registers again when that entry is deleted.
      */
     TAKEN,
     /**
-     * The instance is to be removed, and etcd has not confirmed that yet. The client keeps trying.
+     * The application has asked to remove the instance, and etcd has not confirmed the removal yet.
+     * The client keeps trying.
      */
     LEAVING,
-    /** The instance was removed. This is final. */
+    /** The instance has been removed. This state is final. */
     LEFT,
     /**
-     * The connection was closed first, so the instance stays listed until its lease expires. This
-     * is final.
+     * The connection was closed before the instance had left, so the instance stays listed until
+     * its lease expires. This state is final.
      */
     CLOSED
   }

@@ -8,28 +8,34 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A local copy of the registered instances, which a watch keeps up to date. Reads make no call and
- * never block. While etcd is away, they return the last lists. Safe for use by many threads.
+ * A local view of the registered service instances, which the client keeps up to date with a watch.
+ * Get one from {@code ServiceRegistry.directory}, and call {@link #awaitLoaded} before the first
+ * read. Thread-safe.
  *
- * <p>An entry that the codec refuses is skipped, with one warning in the log.
+ * <p>Reads send no request to etcd and never block. While etcd is unreachable, they return the last
+ * known instances. If the codec cannot decode an entry, the directory skips that entry and logs one
+ * warning.
  *
- * <p>Listeners run on the connection's executor. One that is slow receives only the latest value.
+ * <p>Listeners run on the connection's executor. A slow listener skips intermediate values, and
+ * receives only the latest value.
  *
- * @param <T> the type of the instances' values
+ * @param <T> the type of each instance's value, such as an address
  */
 public interface ServiceDirectory<T> extends AutoCloseable {
   /**
-   * Returns the names of the services that have instances, in order.
+   * Returns the sorted names of all services that have at least one instance.
    *
-   * @throws EtcdException if the directory is not loaded yet, or has ended
+   * @throws EtcdException if the directory is not loaded yet, or has ended, for example because it
+   *     was closed
    */
   List<String> services();
 
   /**
-   * Returns the values of a service's instances, ordered by their ids; empty if there are none. The
-   * map never changes.
+   * Returns the value of each instance of a service by its ID, sorted by ID. The map is an
+   * immutable snapshot, and is empty if the service has no instances.
    *
-   * @throws EtcdException if the directory is not loaded yet, or has ended
+   * @throws EtcdException if the directory is not loaded yet, or has ended, for example because it
+   *     was closed
    */
   Map<String, T> instances(String service);
 
@@ -41,31 +47,34 @@ public interface ServiceDirectory<T> extends AutoCloseable {
 
   /**
    * Calls {@code listener} with the names of the {@link #services} as soon as the directory is
-   * loaded, and again after a service has got its first instance or lost its last.
+   * loaded, and again whenever a service gains its first instance or loses its last instance.
    */
   default Subscription onServicesChange(Consumer<List<String>> listener) {
     throw new UnsupportedOperationException("onServicesChange");
   }
 
-  /** Returns where the directory stands. */
+  /**
+   * Returns whether the directory is loaded and up to date, and the latest failure if there is one.
+   * Sends no request to etcd.
+   */
   DirectoryStatus status();
 
   /**
-   * Calls {@code listener} with the current status, and again within a second after it has changed.
-   * The last call has the state {@code ENDED}.
+   * Calls {@code listener} with the current status, and again within a second of each change. The
+   * final call reports the state {@code ENDED}.
    */
   Subscription onStatusChange(Consumer<DirectoryStatus> listener);
 
   /**
-   * Waits until the instances were read for the first time.
+   * Blocks until the directory has read the instances for the first time.
    *
-   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} and the reason if that takes longer
-   *     than the timeout, while the client keeps trying; {@code CANCELLED} if the thread is
-   *     interrupted; or with the reason why the directory has ended
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the timeout passes first; the
+   *     message gives the reason, and the client keeps trying. With code {@code CANCELLED} if the
+   *     thread is interrupted. If the directory has ended, with the code and the reason of that end
    */
   void awaitLoaded(Duration timeout);
 
-  /** Stops following the instances. Never blocks. */
+  /** Stops watching the instances. Never blocks. */
   @Override
   void close();
 }

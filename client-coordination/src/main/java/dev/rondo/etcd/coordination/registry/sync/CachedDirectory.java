@@ -29,7 +29,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A directory on one cache, which keeps trying while etcd is away or refuses it. */
+/**
+ * Implements {@link ServiceDirectory} with a single {@link KeyCache}, which keeps retrying while
+ * etcd is unreachable or rejects its requests. The cache's changes go to a {@link ServiceIndex},
+ * which publishes the result in {@link ServiceLists}.
+ */
 public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private static final String OPERATION = "service directory";
 
@@ -42,9 +46,9 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private final LatestValue<DirectoryStatus> statuses = new LatestValue<>();
   private final AtomicReference<@Nullable EtcdException> end = new AtomicReference<>();
 
-  private volatile @Nullable KeyCache cache; // written by tasks; null until it is opened
+  private volatile @Nullable KeyCache cache; // written in the task loop; null until opened
 
-  // Used by tasks only.
+  // Confined to the task loop.
   private final ServiceIndex<T> index;
   private boolean isIndexed;
 
@@ -83,7 +87,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     try {
       opened.onStateChange(
           state -> {
-            if (state != CacheState.ENDED) { // onEnd follows, with the reason
+            if (state != CacheState.ENDED) { // for ENDED, onEnd follows with the reason
               publish();
             }
           });
@@ -213,7 +217,10 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     return "ServiceDirectory[" + status().state() + "]";
   }
 
-  /** Runs in the tasks, which are the executor of the cache. */
+  /**
+   * Passes the cache's contents and changes to the index. Runs in the task loop, which is the
+   * cache's executor.
+   */
   private final class IndexUpdater implements CacheListener {
     private final KeyCache source;
 
@@ -240,7 +247,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
     @Override
     public void onEnd(CacheEnd reason) {
-      CacheListener.super.onEnd(reason); // so that the cache warns of it
+      CacheListener.super.onEnd(reason); // makes the cache log a warning about its end
       source.endException().ifPresent(CachedDirectory.this::end);
     }
   }

@@ -13,16 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The calls that remove an instance. It first writes its key again unchanged, which tells
- * directories that it leaves on purpose and needs no grace. Then it revokes its lease.
+ * Removes an instance from the registry in two steps. First, it writes the instance's key again
+ * without changing it. That tells directories that the instance is leaving on purpose, and needs no
+ * grace period. Then it revokes the instance's lease, which deletes the key.
  */
 record Deregistration(AsyncKvClient kv, AsyncLeaseClient leases, Bytes key) {
-  /** Makes one attempt, which may be repeated. */
+  /** Makes one attempt to remove the instance. It is safe to repeat. */
   CompletableFuture<?> attempt(LeaseId lease) {
     Txn announcement =
         Txn.when(Compare.lease(key).isEqualTo(lease))
             .then(Op.put(key, Bytes.EMPTY, put -> put.ignoreValue().ignoreLease()));
-    // A full store or a missing permission must not prevent the revocation.
+    // Revoke the lease even if the announcement fails permanently, for example because etcd is out
+    // of space or a permission is missing.
     return ignoring(
             code -> !code.isTransient(),
             kv.with(call -> call.exactlyOnce(false).idempotent(true)).txn(announcement))

@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The two parts of the key {@code root/service/id}. The last slash separates them, so only a
- * service may have slashes in its name.
+ * The service name and the instance ID in a key of the form {@code root/service/id}. The last slash
+ * separates the two, so a service name may contain slashes, but an ID may not.
  */
 public record InstanceKey(String service, String id) {
-  /** Checks both parts. */
+  /** Validates the service name and the ID. */
   public InstanceKey {
     checkService(service);
     Objects.requireNonNull(id, "id");
@@ -33,18 +33,27 @@ public record InstanceKey(String service, String id) {
     }
   }
 
-  /** Half a surrogate pair would be stored as a question mark. */
+  /**
+   * Returns whether {@code name} survives encoding as UTF-8. An unpaired surrogate would be stored
+   * as a question mark.
+   */
   private static boolean isText(String name) {
     return Bytes.utf8(name).utf8().equals(name);
   }
 
-  /** Returns the keys of a service's instances, and those of the services below it. */
+  /**
+   * Returns the key range of a service's instances. It includes nested services, such as {@code
+   * orders/v2} for {@code orders}.
+   */
   public static KeyRange range(String root, String service) {
     checkService(service);
     return KeyRange.prefix(root + service + "/");
   }
 
-  /** Splits a key below {@code root}; empty if it is not the key of an instance. */
+  /**
+   * Parses a key under {@code root}. Returns empty if the key does not have the form of an instance
+   * key.
+   */
   static Optional<InstanceKey> parse(String root, Bytes key) {
     String path = key.utf8().substring(root.length());
     int slash = path.lastIndexOf('/');
@@ -53,7 +62,7 @@ public record InstanceKey(String service, String id) {
           new InstanceKey(path.substring(0, Math.max(0, slash)), path.substring(slash + 1));
       return parts.below(root).equals(key)
           ? Optional.of(parts)
-          : Optional.empty(); // or it is not UTF-8
+          : Optional.empty(); // the key is not valid UTF-8
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Why the last attempt of a registration has failed. Logs a refusal once, however often it is
- * repeated.
+ * Remembers why the last request of a registration failed. Logs a warning for an error that is not
+ * transient, and for a timeout, but only once while the same error code keeps repeating.
  */
 final class LastFailure {
   private static final Logger log = LoggerFactory.getLogger(LastFailure.class);
@@ -35,18 +35,18 @@ final class LastFailure {
             : EtcdException.of(
                 Code.UNKNOWN, WriteOutcome.UNKNOWN, operation, "unexpected failure", thrown);
     boolean isRepeated = get().filter(last -> last.code() == next.code()).isPresent();
-    // The connection logs outages itself.
+    // Transient errors need no warning here, because the connection already logs outages.
     if (isRepeated || next.code().isTransient() || next.code() == Code.CLOSED) {
       log.debug("a request for a {} has failed", operation, next);
     } else {
-      String advice = // more than the refused call names
+      String advice = // the error itself mentions only the permission for the rejected call
           next.code() == Code.PERMISSION_DENIED
               ? "; the user needs the readwrite permission for the instance's key"
               : "";
       log.warn(
           "a request for a %s has failed, and the client keeps retrying%s: %s"
               .formatted(operation, advice, next.getMessage()),
-          next.code() == Code.CANCELLED ? next.getCause() : null); // what an interceptor has thrown
+          next.code() == Code.CANCELLED ? next.getCause() : null); // an interceptor's exception
     }
     failure = next;
   }

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A registration on a self-healing lease of its own. The lease restores a key that was once put.
- * This class retries what the lease gives up on: the first grant, the put of a new value, and the
+ * Implements {@link ServiceRegistration} with one self-healing lease per registration. Once the key
+ * has been put, the lease restores it whenever it disappears. This class retries the operations
+ * that the lease does not retry by itself: the first grant, the put of a new value, and the
  * revocation.
  */
 public final class LeasedRegistration<T> implements ServiceRegistration<T> {
@@ -39,10 +40,10 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private static final String OPERATION = "service registration";
 
   /**
-   * What the application wants.
+   * The state that the application has asked for.
    *
-   * @param number counts the updates, so that going back to an earlier value is a new goal
-   * @param value null to leave
+   * @param number counts the updates, so that going back to an earlier value is still a new goal
+   * @param value the value to register, or null if the instance should leave
    */
   private record Goal(long number, @Nullable Bytes value) {
     static final Goal LEAVE = new Goal(-1, null);
@@ -64,19 +65,20 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private final LatestValue<RegistrationStatus> statuses = new LatestValue<>();
 
   /**
-   * Wakes waiting threads after each event, because they may have seen a status that was too brief
-   * to be published.
+   * Wakes up the threads in {@link #awaitRegistered} after every event. Waking them only when the
+   * published status changes would not be enough, because a thread may have seen a status that was
+   * too brief to be published.
    */
   private final LatestValue<Object> events = new LatestValue<>();
 
-  private final CompletableFuture<Void> left = new CompletableFuture<>(); // or the client closed
+  private final CompletableFuture<Void> left = new CompletableFuture<>(); // on LEFT or CLOSED
 
-  // Written by tasks, read by all.
+  // Written in the task loop, and read by any thread.
   private final LastFailure failure = new LastFailure(OPERATION);
   private volatile @Nullable SelfHealingLease lease;
   private volatile @Nullable Goal reached;
 
-  // Used by tasks only.
+  // Confined to the task loop.
   private final Backoff backoff;
   private @Nullable CompletableFuture<?> attempt; // in flight, or failed and waiting for its retry
 
@@ -117,7 +119,10 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
     }
   }
 
-  /** Does not wait for an attempt in flight: a put that arrives after the revocation fails. */
+  /**
+   * Starts to remove the instance without waiting for an attempt in flight. That is safe, because a
+   * put that arrives after the lease's revocation fails.
+   */
   private void startLeaving() {
     attempt = null;
     failure.clear();
@@ -151,7 +156,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
 
   private void adopt(SelfHealingLease granted) {
     if (Goal.LEAVE.equals(goal.get())) {
-      var unused = granted.closeAsync(); // it has no key, so it may as well expire
+      var unused = granted.closeAsync(); // no key yet, so no need to retry if this fails
       return;
     }
     lease = granted;
@@ -233,10 +238,10 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   }
 
   private RegistrationStatus statusOf(SelfHealingLease held) {
-    List<BoundKey> keys = held.keys(); // first, because a closed lease need not have any
+    List<BoundKey> keys = held.keys(); // read first: once closed, the lease may have no keys
     LeaseStatus now = held.status();
     if (now.state() == LeaseState.CLOSED) {
-      // A leave has just begun, or the connection is being closed.
+      // Either the instance has just started to leave, or the connection is being closed.
       return new RegistrationStatus(
           Goal.LEAVE.equals(goal.get()) ? State.LEAVING : State.CLOSED, Optional.empty());
     }

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the registrations and directories of one registry share.
+ * The dependencies and helper methods that all registrations and directories of one registry share.
  *
- * @param root the prefix of all keys; empty, or ends with a slash
+ * @param root the prefix of all keys; it is empty or ends with a slash
  */
 public record RegistryContext<T>(
     Connection connection, KvClient kv, LeaseClient leases, String root, Codec<T> codec) {
@@ -37,16 +37,16 @@ public record RegistryContext<T>(
   }
 
   /**
-   * Returns settings for calls that complete in {@code tasks}, so that a busy executor of the
-   * application does not delay them.
+   * Returns call settings that make futures complete in {@code tasks}, so that a busy application
+   * executor cannot delay them.
    */
   CallSettings settingsFor(TaskLoop tasks) {
     return kv.settings().with(settings -> settings.executor(tasks).background(true));
   }
 
   /**
-   * Blocks until {@code isDone}, which is tested whenever {@code signal} changes. Returns false
-   * after a timeout or an interrupt, and preserves the interrupt.
+   * Blocks until {@code isDone} returns true, and tests it again whenever {@code signal} changes.
+   * Returns false after a timeout or an interrupt. The interrupt flag stays set.
    */
   boolean await(LatestValue<?> signal, BooleanSupplier isDone, Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits the keys of a cache by service. Each value is decoded once, and a change touches only its
- * own service. Used by the tasks of a directory only.
+ * Groups the keys of a directory's cache by service. Each value is decoded only once, and a change
+ * updates only the list of the affected service. Confined to the directory's task loop.
  */
 final class ServiceIndex<T> {
   private static final Logger log = LoggerFactory.getLogger(ServiceIndex.class);
@@ -29,7 +29,7 @@ final class ServiceIndex<T> {
   private final TaskLoop tasks;
   private final Duration grace;
   private final ServiceLists<T> lists;
-  private final Map<Bytes, KeyValue> known = new HashMap<>(); // outlives a cache that is replaced
+  private final Map<Bytes, KeyValue> known = new HashMap<>(); // latest version of each key
   private final Map<String, ServiceInstances<T>> services = new HashMap<>();
   private final Map<String, ServiceInstances<T>> changed = new TreeMap<>(); // by the current batch
 
@@ -46,7 +46,7 @@ final class ServiceIndex<T> {
     this.lists = lists;
   }
 
-  /** Takes over the contents of a new cache. */
+  /** Indexes the initial contents of the cache. */
   void load(CacheSnapshot contents) {
     contents.map().values().forEach(this::put);
     endBatch(true);
@@ -89,7 +89,7 @@ final class ServiceIndex<T> {
     } catch (DecodingException e) {
       skip(instances, key);
       log.warn("skipping an entry of the registry: {}", e.reason());
-    } catch (Error e) { // such as a parser whose stack overflows; the other entries must go on
+    } catch (Error e) { // such as a parser's stack overflow; must not affect other entries
       skip(instances, key);
       log.warn(
           "skipping an entry of the registry: the codec threw {} for {}",

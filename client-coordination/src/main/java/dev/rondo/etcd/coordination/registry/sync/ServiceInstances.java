@@ -12,21 +12,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of one service, and which of them are listed. Used by the tasks of a directory
- * only.
+ * Tracks the instances of one service, and decides which of them the directory lists. This class
+ * implements the grace period. Confined to the directory's task loop.
  *
  * <p>etcd does not say whether a key was deleted because its instance left, or because its lease
- * was lost, and only a {@link Deregistration} announces the former. So other vanished instances are
- * listed only if that takes no request from a registered instance, or if one of them has come back
- * under its old lease, which shows that the leases were lost.
+ * was lost while the instance kept running. Only a {@link Deregistration} announces a planned
+ * leave. An instance that vanishes without that announcement stays listed in two cases only:
+ *
+ * <ul>
+ *   <li>No registered instance is left, so listing the vanished instances takes no requests away
+ *       from a registered instance.
+ *   <li>One of the vanished instances has come back with its old lease ID, which shows that only
+ *       the leases were lost.
+ * </ul>
  */
 final class ServiceInstances<T> {
-  /** Leases are revoked one by one. Those that go within this time count as lost at once. */
+  /**
+   * Instances that vanish within this time count as having vanished together. The window is needed
+   * because etcd revokes leases one at a time. It also limits the time between the announcement of
+   * a leave and the key's deletion.
+   */
   private static final Duration AT_ONCE = Duration.ofSeconds(1);
 
   /**
-   * A single instance has most likely ended. If it has not, this is enough for it to register
-   * again.
+   * Limits the grace period if only a single instance has vanished. That instance has most likely
+   * stopped. If it is still running, this is enough time for it to register again.
    */
   private static final Duration SINGLE_GRACE = Duration.ofMillis(500);
 
@@ -39,7 +49,7 @@ final class ServiceInstances<T> {
   private final Runnable onGraceEnd;
   private final Map<String, Instance<T>> registered = new HashMap<>();
   private final Map<String, Vanished<T>> vanished = new HashMap<>(); // recently
-  private final Map<String, Instance<T>> kept = new HashMap<>(); // until graceEnd
+  private final Map<String, Instance<T>> kept = new HashMap<>(); // listed until graceEnd
   private final Map<String, Long> announcedAt = new HashMap<>();
   private @Nullable Timer graceEnd;
 
@@ -52,15 +62,16 @@ final class ServiceInstances<T> {
   void put(String id, T value, LeaseId lease) {
     Instance<T> before = kept.containsKey(id) ? kept.remove(id) : registered.get(id);
     if (before == null || !before.lease().equals(lease)) {
-      kept.clear(); // a new instance, which may well replace the vanished ones
+      kept.clear(); // end the grace period: a new instance may be replacing the vanished ones
     }
     vanished.remove(id);
     registered.put(id, new Instance<>(value, lease));
   }
 
   /**
-   * The key of an instance was written again unchanged. A retry does that too, so it counts only if
-   * the deletion follows at once.
+   * Records that an instance's key was written again unchanged, which announces a planned leave. A
+   * retried put looks the same, so the announcement counts only if the key is deleted within {@link
+   * #AT_ONCE}.
    */
   void announceLeave(String id) {
     announcedAt.put(id, tasks.scheduler().nanoTime());
@@ -70,7 +81,7 @@ final class ServiceInstances<T> {
     return nanoTime != null && tasks.scheduler().since(nanoTime).compareTo(AT_ONCE) <= 0;
   }
 
-  /** The key of an instance was deleted. */
+  /** Handles the deletion of an instance's key. */
   void delete(String id) {
     Instance<T> gone = registered.remove(id);
     boolean hasLeft = isRecent(announcedAt.remove(id));
@@ -79,7 +90,7 @@ final class ServiceInstances<T> {
     }
   }
 
-  /** The key of an instance has a value that cannot be used. */
+  /** Removes an instance whose value cannot be decoded, without a grace period. */
   void skip(String id) {
     registered.remove(id);
     vanished.remove(id);
@@ -87,9 +98,11 @@ final class ServiceInstances<T> {
   }
 
   /**
-   * Ends a batch of changes, and starts the grace if they have left no instance.
+   * Finishes a batch of changes. Starts the grace period if instances have just vanished and no
+   * registered instance is left.
    *
-   * @param isAfterGap whether changes were missed before, as they are when etcd is restored
+   * @param isAfterGap whether the directory missed changes before this batch, for example because
+   *     etcd was restored from a backup
    */
   void endBatch(boolean isAfterGap) {
     vanished.values().removeIf(gone -> !isRecent(gone.nanoTime()));

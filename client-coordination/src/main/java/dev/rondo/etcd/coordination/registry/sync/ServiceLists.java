@@ -14,17 +14,17 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The lists that the users of a directory see, and their listeners. The directory's tasks write,
- * and any thread may read and subscribe.
+ * Holds the instance lists that a directory shows to the application, and notifies their listeners.
+ * Only the directory's task loop writes the lists. Any thread may read them and subscribe.
  */
 final class ServiceLists<T> {
   private final TaskLoop tasks;
-  private final Map<String, Map<String, T>> lists = new ConcurrentHashMap<>(); // none is empty
+  private final Map<String, Map<String, T>> lists = new ConcurrentHashMap<>(); // no empty lists
   private final Map<String, Set<LatestValue<Map<String, T>>>> listeners =
-      new HashMap<>(); // used by tasks only
+      new HashMap<>(); // task loop only
   private final LatestValue<List<String>> names = new LatestValue<>();
-  private boolean areNamesScheduled; // used by tasks only
-  private boolean isClosed; // used by tasks only
+  private boolean areNamesScheduled; // task loop only
+  private boolean isClosed; // task loop only
   private volatile boolean isLoaded;
 
   ServiceLists(TaskLoop tasks) {
@@ -52,14 +52,20 @@ final class ServiceLists<T> {
     }
   }
 
-  /** All services were set. From now on, one without a list has no instances. */
+  /**
+   * Marks the initial load as complete, and notifies the listeners. After this call, a service
+   * without a list is known to have no instances.
+   */
   void loaded() {
     isLoaded = true;
     listeners.keySet().forEach(this::notifyListeners);
     scheduleNames();
   }
 
-  /** Sorts the names once for all services of a batch. */
+  /**
+   * Publishes the service names in a later task, so that they are sorted only once for a whole
+   * batch of changes.
+   */
   private void scheduleNames() {
     if (isLoaded && !areNamesScheduled) {
       areNamesScheduled = true;
@@ -74,7 +80,10 @@ final class ServiceLists<T> {
     }
   }
 
-  /** Keeps the end of a grace from reaching the listeners of a directory that has ended. */
+  /**
+   * Drops the listeners, so that a grace period that ends after the directory has ended does not
+   * notify them.
+   */
   void close() {
     listeners.clear();
     isClosed = true;

@@ -1,8 +1,10 @@
 /**
- * Keeps registrations and directories up to date. {@code LeasedRegistration} retries on a
- * self-healing lease until etcd has what the application wants. {@code CachedDirectory} keeps a
- * cache open, {@code ServiceIndex} splits its changes by service, and {@code ServiceInstances}
- * decides which instances of one service are listed.
+ * Implements the service registry's registrations and directories. Not exported.
+ *
+ * <p>{@code LeasedRegistration} retries on a self-healing lease until etcd has the state that the
+ * application asked for. {@code CachedDirectory} keeps a cache of the registry's keys, {@code
+ * ServiceIndex} groups the cache's changes by service, and {@code ServiceInstances} decides which
+ * instances of one service are listed.
  */
 @NullMarked
 package dev.rondo.etcd.coordination.registry.sync;
