@@ -46,7 +46,7 @@ record Acquisition<H extends HeldLock>(
     boolean isInterrupted = false;
     while (!outcome.isDone()) {
       try {
-        scheduler.await(outcome, Contender.LONGEST);
+        scheduler.await(outcome, Contender.MAX_TIMEOUT);
       } catch (InterruptedException e) {
         isInterrupted = true;
       }

@@ -107,7 +107,7 @@ public final class Campaign implements AutoCloseable {
    */
   @Override
   public void close() {
-    recipes.scheduler().closeWait().await(this::startClose, Contender.LONGEST, ttl());
+    recipes.scheduler().closeWait().await(this::startClose, Contender.MAX_TIMEOUT, ttl());
   }
 
   /**
@@ -164,7 +164,7 @@ public final class Campaign implements AutoCloseable {
     }
     try {
       while (!isStopped) {
-        standOnce();
+        runTerm();
         await(backoff.pause());
       }
     } catch (CancellationException e) {
@@ -188,7 +188,7 @@ public final class Campaign implements AutoCloseable {
    * session, the term has its own session. Closing that session removes the candidate's key even if
    * the put of the key is still in flight.
    */
-  private void standOnce() throws InterruptedException {
+  private void runTerm() throws InterruptedException {
     Session given = recipes.sessions().given();
     try (Session own = given == null ? await(openSession()) : null) {
       Recipes inSession = own == null ? recipes : recipes.with(recipes.sessions().with(own));
@@ -254,7 +254,7 @@ public final class Campaign implements AutoCloseable {
     CompletableFuture<Void> released = won.abandon();
     resign(won);
     if (recipes.sessions().given() != null) { // otherwise closing the session has deleted the key
-      recipes.scheduler().closeWait().await(released, Contender.LONGEST);
+      recipes.scheduler().closeWait().await(released, Contender.MAX_TIMEOUT);
     }
     ended.complete(null);
   }

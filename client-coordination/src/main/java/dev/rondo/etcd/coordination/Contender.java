@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Contender<H extends HeldLock> {
   /** The longest timeout that a call may have. Also used where a wait should have no time limit. */
-  static final Duration LONGEST = Duration.ofDays(365);
+  static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
   static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
 
@@ -207,7 +207,7 @@ final class Contender<H extends HeldLock> {
                 own.created(result.header().revision());
                 decide(own, result.get(0), result.header().revision());
               } else {
-                refused(own, result);
+                conditionFailed(own, result);
               }
             });
   }
@@ -247,7 +247,7 @@ final class Contender<H extends HeldLock> {
    * Handles a join transaction whose condition was false. Either an earlier attempt has already put
    * this contender's key, or the key was to be put only if the lock is free and other keys exist.
    */
-  private void refused(QueueKey own, TxnResult result) {
+  private void conditionFailed(QueueKey own, TxnResult result) {
     List<KeyValue> existing = result.get(1).kvs();
     if (!existing.isEmpty()) {
       own.created(existing.get(0).createRevision());

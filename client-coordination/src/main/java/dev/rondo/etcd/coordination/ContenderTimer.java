@@ -56,10 +56,11 @@ final class ContenderTimer {
   }
 
   private static Duration checked(String name, Duration time) {
-    if (Objects.requireNonNull(time, name).isNegative() || time.compareTo(Contender.LONGEST) > 0) {
+    if (Objects.requireNonNull(time, name).isNegative()
+        || time.compareTo(Contender.MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "%s must be between 0 s and %s, but was %s"
-              .formatted(name, DurationText.of(Contender.LONGEST), DurationText.of(time)));
+              .formatted(name, DurationText.of(Contender.MAX_TIMEOUT), DurationText.of(time)));
     }
     return time;
   }

@@ -95,7 +95,7 @@ public final class Election {
    * application executor cannot delay it.
    */
   CompletableFuture<Leadership> campaignInTasks(String value) {
-    return attempt(value, Contender.LONGEST).future(Optional::orElseThrow, recipes.tasks());
+    return attempt(value, Contender.MAX_TIMEOUT).future(Optional::orElseThrow, recipes.tasks());
   }
 
   private Acquisition<Leadership> attempt(String value, Duration timeout) {
@@ -214,7 +214,7 @@ public final class Election {
     try {
       loss = runTask(leadership, task);
     } catch (Exception e) {
-      if (!mayPass(e) || unwrapped(e) instanceof MisconfigurationException) {
+      if (!isTransient(e) || unwrapped(e) instanceof MisconfigurationException) {
         throw e;
       }
       FailureLog.warn(log, TASK_FAILED, e);
@@ -301,7 +301,7 @@ public final class Election {
     return thread.end() || leadership.isLost() ? new Loss(leadership.lossReason(), null) : null;
   }
 
-  private static boolean mayPass(Exception thrown) {
+  private static boolean isTransient(Exception thrown) {
     return unwrapped(thrown) instanceof EtcdException known
         && (known.code().category() == Code.Category.RETRY_LATER
             || (known.code().category() == Code.Category.UNKNOWN
@@ -342,9 +342,9 @@ public final class Election {
             Code.CANCELLED, WriteOutcome.NOT_APPLIED, OPERATION, "interrupted", null);
       }
       try {
-        return campaign(value, Contender.LONGEST);
+        return campaign(value, Contender.MAX_TIMEOUT);
       } catch (EtcdException e) {
-        if (mayPass(e)) {
+        if (isTransient(e)) {
           FailureLog.warn(log, CAMPAIGN_FAILED, e);
           backoff.await();
         } else if (e.code() != Code.LEASE_NOT_FOUND) { // for a lost lease, retry with a new session

@@ -228,7 +228,7 @@ public class HeldLock implements AutoCloseable {
    */
   @Override
   public void close() {
-    scheduler().closeWait().await(release(startUnlock()), Contender.LONGEST);
+    scheduler().closeWait().await(release(startUnlock()), Contender.MAX_TIMEOUT);
   }
 
   /** Releases the lock like {@link #close}, but without blocking. The future never fails. */

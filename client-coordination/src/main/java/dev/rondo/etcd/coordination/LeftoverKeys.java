@@ -58,7 +58,7 @@ final class LeftoverKeys {
   private Releases recent = new Releases();
   private Releases earlier = new Releases();
   private Revision forgotten = Revision.NONE; // the latest release before those two sets
-  private boolean isLooking;
+  private boolean isScanning;
   private @Nullable Timer timer;
 
   /**
@@ -91,7 +91,7 @@ final class LeftoverKeys {
   /** Starts the periodic scan, unless it has already been started. */
   void start() {
     if (timer == null) {
-      timer = tasks.scheduler().every(lease.ttl(), tasks, this::look);
+      timer = tasks.scheduler().every(lease.ttl(), tasks, this::scan);
     }
   }
 
@@ -107,16 +107,16 @@ final class LeftoverKeys {
   /**
    * Scans the lease's keys. A failed call is not retried here, because the next scan repeats it.
    */
-  private void look() {
-    if (isLooking) {
+  private void scan() {
+    if (isScanning) {
       return;
     }
-    isLooking = true;
+    isScanning = true;
     var unused =
         leases
             .timeToLiveWithKeys(lease.id())
             .thenCompose(found -> checkAll(found.map(LeaseTimeToLive::keys).orElse(List.of())))
-            .whenComplete((none, failure) -> looked(failure));
+            .whenComplete((none, failure) -> scanFinished(failure));
   }
 
   private CompletableFuture<Void> checkAll(List<Bytes> keys) {
@@ -154,8 +154,8 @@ final class LeftoverKeys {
    * transient error. The numbers are forgotten even after other errors, such as a missing
    * permission, because they would otherwise pile up forever.
    */
-  private void looked(@Nullable Throwable wrapped) {
-    isLooking = false;
+  private void scanFinished(@Nullable Throwable wrapped) {
+    isScanning = false;
     if (wrapped == null) {
       forgotten = Collections.max(List.of(forgotten, earlier.newest));
     } else if (wrapped.getCause() instanceof EtcdException known

@@ -34,9 +34,9 @@ final class RetriedLock {
   Optional<HeldLock> acquire(Function<Acquisition<HeldLock>, Optional<HeldLock>> await) {
     while (true) {
       try {
-        return await.apply(lock.attempt(Contender.LONGEST));
+        return await.apply(lock.attempt(Contender.MAX_TIMEOUT));
       } catch (EtcdException e) {
-        if (!mayPass(e)) {
+        if (!shouldRetry(e)) {
           throw e;
         }
         log.debug("an attempt to lock has failed with {}; trying again", e.code());
@@ -45,7 +45,7 @@ final class RetriedLock {
     }
   }
 
-  private boolean mayPass(EtcdException failure) {
+  private boolean shouldRetry(EtcdException failure) {
     return failure.code() == Code.LEASE_NOT_FOUND
         || failure.getCause() instanceof TimeoutException
         || recipes.isRetryable(failure.getCause());
@@ -90,7 +90,7 @@ final class RetriedLock {
 
   private Duration nextWait(Duration wait, long start) {
     Duration left = wait.minus(recipes.scheduler().since(start));
-    return Durations.clamp(left, Duration.ZERO, Contender.LONGEST);
+    return Durations.clamp(left, Duration.ZERO, Contender.MAX_TIMEOUT);
   }
 
   /**

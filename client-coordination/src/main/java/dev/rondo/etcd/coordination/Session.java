@@ -51,7 +51,8 @@ import org.slf4j.LoggerFactory;
 public final class Session implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
 
-  private static final long NUMBERS = 1_000_000_000_000L; // key numbers available per session
+  private static final long NUMBERS_PER_SESSION =
+      1_000_000_000_000L; // key numbers available per session
   static final String LEASE_GONE = "etcd no longer has its lease";
   private static final String CLIENT_CLOSED = "the client was closed";
 
@@ -93,9 +94,9 @@ public final class Session implements AutoCloseable {
     this.lease = lease;
     this.margin = margin;
     this.tasks = tasks;
-    this.firstNumber = (100_000 + tasks.scheduler().uniqueId() % 900_000) * NUMBERS;
+    this.firstNumber = (100_000 + tasks.scheduler().uniqueId() % 900_000) * NUMBERS_PER_SESSION;
     this.leftovers =
-        new LeftoverKeys(connection, lease, tasks, this::unusedNumber, this::leaveToCopy);
+        new LeftoverKeys(connection, lease, tasks, this::unusedNumber, this::leaveLeaseToCopy);
     this.releaseWait = OutageWait.onTimers(this::isOutage, tasks::after);
     lease.onNearExpiry(margin, this::leaseEnded);
     var unused = lease.whenLost().whenComplete((loss, closed) -> leaseEnded());
@@ -190,7 +191,7 @@ public final class Session implements AutoCloseable {
    * the lease, which the copy still needs. If both processes kept renewing it and one of them died,
    * the survivor would keep the dead process's locks alive.
    */
-  private void leaveToCopy() {
+  private void leaveLeaseToCopy() {
     if (!isOver()) {
       log.warn(
           "lease {} is also used by a copy of this process, so this process ends its session and"
@@ -282,7 +283,7 @@ public final class Session implements AutoCloseable {
    * that copies of a process image do not produce the same numbers.
    */
   long nextNumber() {
-    return firstNumber + tasks.scheduler().uniqueId() % NUMBERS;
+    return firstNumber + tasks.scheduler().uniqueId() % NUMBERS_PER_SESSION;
   }
 
   /**
@@ -315,7 +316,7 @@ public final class Session implements AutoCloseable {
    */
   private OptionalLong unusedNumber(Bytes key) {
     return QueueRole.number(key, lease()).stream()
-        .filter(number -> number / NUMBERS == firstNumber / NUMBERS)
+        .filter(number -> number / NUMBERS_PER_SESSION == firstNumber / NUMBERS_PER_SESSION)
         .filter(number -> !queueKeys.containsKey(number))
         .findAny();
   }

@@ -14,7 +14,7 @@ public record InstanceKey(String service, String id) {
   public InstanceKey {
     checkService(service);
     Objects.requireNonNull(id, "id");
-    if (id.isEmpty() || id.contains("/") || !isText(id)) {
+    if (id.isEmpty() || id.contains("/") || !isValidUnicode(id)) {
       throw new IllegalArgumentException(
           "the id of an instance must be non-empty, valid Unicode without slashes, but was \""
               + id
@@ -24,7 +24,7 @@ public record InstanceKey(String service, String id) {
 
   private static void checkService(String service) {
     Objects.requireNonNull(service, "service");
-    if (service.isEmpty() || service.endsWith("/") || !isText(service)) {
+    if (service.isEmpty() || service.endsWith("/") || !isValidUnicode(service)) {
       throw new IllegalArgumentException(
           "the name of a service must be non-empty, valid Unicode that does not end with a slash,"
               + " but was \""
@@ -37,7 +37,7 @@ public record InstanceKey(String service, String id) {
    * Returns whether {@code name} survives encoding as UTF-8. An unpaired surrogate would be stored
    * as a question mark.
    */
-  private static boolean isText(String name) {
+  private static boolean isValidUnicode(String name) {
     return Bytes.utf8(name).utf8().equals(name);
   }
 

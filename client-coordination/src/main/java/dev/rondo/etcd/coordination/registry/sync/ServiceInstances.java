@@ -32,7 +32,7 @@ final class ServiceInstances<T> {
    * because etcd revokes leases one at a time. It also limits the time between the announcement of
    * a leave and the key's deletion.
    */
-  private static final Duration AT_ONCE = Duration.ofSeconds(1);
+  private static final Duration RECENT_WINDOW = Duration.ofSeconds(1);
 
   /**
    * Limits the grace period if only a single instance has vanished. That instance has most likely
@@ -71,14 +71,14 @@ final class ServiceInstances<T> {
   /**
    * Records that an instance's key was written again unchanged, which announces a planned leave. A
    * retried put looks the same, so the announcement counts only if the key is deleted within {@link
-   * #AT_ONCE}.
+   * #RECENT_WINDOW}.
    */
   void announceLeave(String id) {
     announcedAt.put(id, tasks.scheduler().nanoTime());
   }
 
   private boolean isRecent(@Nullable Long nanoTime) {
-    return nanoTime != null && tasks.scheduler().since(nanoTime).compareTo(AT_ONCE) <= 0;
+    return nanoTime != null && tasks.scheduler().since(nanoTime).compareTo(RECENT_WINDOW) <= 0;
   }
 
   /** Handles the deletion of an instance's key. */
