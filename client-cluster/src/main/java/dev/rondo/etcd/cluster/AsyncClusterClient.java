@@ -181,7 +181,7 @@ public class AsyncClusterClient {
 
   private static long checked(MemberId member) {
     if (member.isNone()) {
-      throw new IllegalArgumentException("member must be the id of a member, was 0");
+      throw new IllegalArgumentException("member must be a valid member ID, but was 0");
     }
     return member.value();
   }

@@ -86,7 +86,10 @@ final class CorruptLeader implements AutoCloseable {
     MemberStatuses statuses = connection.statuses(members).withLeader();
     if (statuses.leader().isNone()) {
       throw Refusals.of(
-          Code.NO_LEADER, MembershipChange.REPLACE, "no member that responds has a leader");
+          Code.NO_LEADER,
+          MembershipChange.REPLACE,
+          "cannot check for a CORRUPT alarm, because no responding member has a leader."
+              + " Check that a majority of the members are running and can reach each other");
     }
     if (!statuses.leader().equals(leaving.id()) || statuses.accusedOfCorruption().isEmpty()) {
       return;
@@ -128,7 +131,9 @@ final class CorruptLeader implements AutoCloseable {
                 Refusals.of(
                     Code.UNHEALTHY,
                     MembershipChange.REPLACE,
-                    risk + ", and no other voter without an alarm responds"));
+                    risk
+                        + ", and no other voter without an alarm responds. Make a voter without an"
+                        + " alarm reachable, so that it can take over the leadership"));
   }
 
   @Override

@@ -77,7 +77,8 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
               + " of "
               + voters.size()
               + " members, because there is no response from "
-              + silent.stream().map(Refusals::name).collect(Collectors.joining(", ")));
+              + silent.stream().map(Refusals::name).collect(Collectors.joining(", "))
+              + ". Check that all members are running and reachable from this client");
     }
   }
 }

@@ -82,7 +82,7 @@ final class MembershipChange implements AutoCloseable {
                   .orElseThrow(
                       () ->
                           new IllegalArgumentException(
-                              "learner must be a member of the cluster, was " + id));
+                              "learner must be the ID of a cluster member, but was " + id));
           if (member.isLearner()) {
             promote(member, members);
             return Optional.empty();
@@ -160,7 +160,7 @@ final class MembershipChange implements AutoCloseable {
   private void checkIsNew(Member joining, Member leaving, URI peerUrl, List<Member> members) {
     if (joining.equals(leaving)) {
       throw new IllegalArgumentException(
-          "peerUrl must differ from the URL of the member to be replaced, was "
+          "peerUrl must differ from the URL of the member to be replaced, but was "
               + peerUrl
               + ". To reuse the URL, for example after the loss of a disk, call remove first, and"
               + " then replace");
@@ -172,8 +172,8 @@ final class MembershipChange implements AutoCloseable {
               + peerUrl
               + " belongs to a voting member ("
               + Refusals.name(joining)
-              + "), so the cluster would only lose a member. If an interrupted replacement has"
-              + " promoted that member, finish the replacement with remove");
+              + "), so the replacement would only shrink the cluster. If an interrupted"
+              + " replacement has promoted that member, finish the replacement with remove(old)");
     }
   }
 
@@ -341,7 +341,12 @@ final class MembershipChange implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EtcdException.of(
-          Code.CANCELLED, WriteOutcome.UNKNOWN, operation, "interrupted between two steps", e);
+          Code.CANCELLED,
+          WriteOutcome.UNKNOWN,
+          operation,
+          "the thread was interrupted between two steps of the membership change."
+              + " Repeat the call to resume the change",
+          e);
     }
   }
 

@@ -38,8 +38,7 @@ final class PeerUrlRules {
   /** Returns the URLs in the form that the server expects. */
   static List<String> checked(URI... urls) {
     if (urls.length == 0) {
-      throw new IllegalArgumentException(
-          "a member must have at least one peer URL, was given none");
+      throw new IllegalArgumentException("at least one peer URL is required");
     }
     return Arrays.stream(urls).map(PeerUrlRules::checked).toList();
   }
@@ -48,15 +47,16 @@ final class PeerUrlRules {
     String authority = url.getRawAuthority();
     if (url.toString().contains("@")) {
       throw new IllegalArgumentException(
-          "a peer URL must have no user info, was " + UrlText.quoted(url.toString()));
+          "a peer URL must not contain a user name or password, but was "
+              + UrlText.quoted(url.toString()));
     }
     if (authority == null || !hasScheme(url) || !hasHostAndPort(forServer(authority))) {
       throw new IllegalArgumentException(
-          "a peer URL must have the form http(s)://host:port, was \"" + url + '"');
+          "a peer URL must have the form http(s)://host:port, but was \"" + url + '"');
     }
     if (!url.toString().equals(url.getScheme() + "://" + authority)) {
       throw new IllegalArgumentException(
-          "a peer URL must have no path, query or fragment, was \"" + url + '"');
+          "a peer URL must not have a path, query or fragment, but was \"" + url + '"');
     }
     return url.getScheme() + "://" + forServer(authority);
   }

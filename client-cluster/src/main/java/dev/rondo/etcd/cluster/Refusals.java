@@ -17,7 +17,11 @@ final class Refusals {
     return of(
         Code.LEARNER_NOT_READY,
         operation,
-        name(member) + (member.isStarted() ? " does not respond" : " has not started"));
+        name(member)
+            + (member.isStarted()
+                ? " does not respond. Check that its server is running, and that this client"
+                    + " can reach its client URLs"
+                : " has not started. Start its server with --initial-cluster-state=existing"));
   }
 
   /** Returns how messages refer to a member, which has no name before its first start. */

@@ -44,7 +44,11 @@ final class VoteCheck {
     }
     if (own.filter(MemberStatus::isLearner).isPresent()) {
       throw Refusals.of(
-          Code.LEARNER_NOT_READY, operation, member.name() + " still reports that it is a learner");
+          Code.LEARNER_NOT_READY,
+          operation,
+          member.name()
+              + " is listed as a voting member, but still reports that it is a learner. Wait until"
+              + " the member has applied its promotion");
     }
     boolean needsTransfer = !isLeader && (own.isEmpty() || mayBeHiddenLearner(member, statuses));
     if (needsTransfer) {
@@ -102,7 +106,8 @@ final class VoteCheck {
       hasTransferTimedOut = true;
       String reason =
           statuses.of(member).isEmpty()
-              ? " does not respond, and did not take over the leadership"
+              ? " does not respond, and did not take over the leadership when asked to prove that"
+                  + " it votes. Check that its server is running"
               : " is listed as a voting member, but did not take over the leadership, so it may not"
                   + " vote. That happens if its peer URLs were updated while it was a learner (etcd"
                   + " issue 21694). In that case, remove the member, delete its data directory, and"
@@ -115,7 +120,7 @@ final class VoteCheck {
       }
       String reason =
           " cannot prove that it votes, because the leader does not respond to this client. If you"
-              + " know that the member votes, finish the replacement with remove";
+              + " know that the member votes, finish the replacement with remove(old)";
       throw EtcdException.of(
           Code.LEARNER_NOT_READY, WriteOutcome.NOT_APPLIED, operation, member.name() + reason, e);
     }

@@ -266,7 +266,7 @@ public class AsyncAuthClient {
 
   private static String named(String what, String name) {
     if (name.isEmpty()) {
-      throw new IllegalArgumentException(what + " must have at least one character, was empty");
+      throw new IllegalArgumentException(what + " must not be empty");
     }
     return name;
   }

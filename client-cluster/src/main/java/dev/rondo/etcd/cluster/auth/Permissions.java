@@ -35,7 +35,9 @@ final class Permissions {
     if (type == dev.rondo.etcd.wire.Permission.Type.UNRECOGNIZED) {
       throw MalformedResponse.exception(
           "role get",
-          "the server named an unknown kind of permission, " + permission.getPermTypeValue());
+          "the server returned the unknown permission type "
+              + permission.getPermTypeValue()
+              + ". Use etcdctl to inspect the role");
     }
     return Permission.Access.valueOf(type.name());
   }

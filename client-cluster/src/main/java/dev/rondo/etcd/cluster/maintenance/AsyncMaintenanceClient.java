@@ -178,7 +178,7 @@ public class AsyncMaintenanceClient {
   public CompletableFuture<Void> moveLeader(MemberId target) {
     requireNonNull(target, "target");
     if (target.isNone()) {
-      throw new IllegalArgumentException("target must be the id of a member, was 0");
+      throw new IllegalArgumentException("target must be a valid member ID, but was 0");
     }
     return calls.call(
         Rpcs.Maintenance.MOVE_LEADER,
@@ -223,7 +223,7 @@ public class AsyncMaintenanceClient {
     Path folder = target.getParent();
     if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(target)) {
       throw new IllegalArgumentException(
-          "file must name a file in an existing directory, was \"" + file + '"');
+          "file must be the path of a file in an existing directory, but was \"" + file + '"');
     }
     return calls.observe(
         Rpcs.Maintenance.SNAPSHOT.operation(),

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -183,14 +184,20 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     if (size % PAGE_SIZE != DIGEST_SIZE) {
       throw failure(
           Code.MALFORMED_RESPONSE,
-          "the server ended it after " + size + " bytes, which is not whole pages and a digest",
+          "the download is incomplete: the server ended the stream after "
+              + size
+              + " bytes, which is not a whole number of pages plus a digest. Take the snapshot again",
           null);
     }
     Bytes found = digest.found();
     if (!found.equals(digest.expected())) {
       throw failure(
           Code.MALFORMED_RESPONSE,
-          "the digest should be " + digest.expected().hex() + ", was " + found.hex(),
+          "the download is corrupt: its SHA-256 digest should be "
+              + digest.expected().hex()
+              + ", but was "
+              + found.hex()
+              + ". Take the snapshot again",
           null);
     }
     return found;
@@ -227,7 +234,12 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   }
 
   private EtcdException timedOut(Duration timeout) {
-    return failure(Code.DEADLINE_EXCEEDED, "the server sent nothing for " + timeout, null);
+    return failure(
+        Code.DEADLINE_EXCEEDED,
+        "the server sent no data for "
+            + DurationText.of(timeout)
+            + ". Check the member, or use a longer timeout",
+        null);
   }
 
   private EtcdException failure(Code code, String detail, @Nullable Throwable cause) {
@@ -240,6 +252,10 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   }
 
   private UncheckedIOException unwritable(IOException cause) {
-    return new UncheckedIOException("snapshot: cannot write " + target, cause);
+    return new UncheckedIOException(
+        "snapshot: cannot write "
+            + target
+            + ". Check that the directory is writable and has enough free space",
+        cause);
   }
 }

@@ -39,7 +39,8 @@ final class TrailingDigest {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException(
+          "SHA-256 is not available, although every JDK must provide it", e);
     }
   }
 }
