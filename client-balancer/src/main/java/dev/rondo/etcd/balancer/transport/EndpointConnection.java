@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EndpointConnection {
   private static final Status CHANNEL_ENDED =
-      Status.UNAVAILABLE.withDescription("gRPC ended its channel");
+      Status.UNAVAILABLE.withDescription(
+          "the gRPC channel was shut down before the call completed");
 
   /** So many responses through a balancer of three members are from the same once in 243 times. */
   private static final int RESPONSES_TO_TELL = 6;

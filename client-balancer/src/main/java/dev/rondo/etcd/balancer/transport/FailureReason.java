@@ -63,7 +63,7 @@ public final class FailureReason {
     String description = status.getDescription();
     return description != null && description.startsWith("Panic!") && status.getCause() != null
         ? Status.UNAVAILABLE
-            .withDescription("gRPC gave up its channel")
+            .withDescription("the gRPC channel has failed, and the client is replacing it")
             .withCause(status.getCause())
         : status;
   }

@@ -82,7 +82,8 @@ public final class InterceptedChannel extends Channel {
       ConnectionLog.get()
           .warn(
               "a gRPC interceptor has thrown an exception for {}, which the client calls in the"
-                  + " background. Further such exceptions are not logged",
+                  + " background. Make the interceptor work for background requests too; further"
+                  + " such exceptions are not logged",
               method.getFullMethodName(),
               thrown);
     }
@@ -94,7 +95,9 @@ public final class InterceptedChannel extends Channel {
       onEventLoopEnded.run();
       return Status.UNAVAILABLE.withDescription("gRPC's event loop has ended").withCause(thrown);
     }
-    return Status.CANCELLED.withDescription("the call could not be made").withCause(thrown);
+    return Status.CANCELLED
+        .withDescription("gRPC threw an exception while making the call")
+        .withCause(thrown);
   }
 
   /**

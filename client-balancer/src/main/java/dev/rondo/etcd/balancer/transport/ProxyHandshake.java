@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.etcd.api.internal.units.SizeText;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
@@ -75,7 +76,12 @@ public final class ProxyHandshake extends ByteToMessageDecoder {
       context.fireChannelActive();
       context.pipeline().remove(this); // passes on what the server has already sent
     } else if (response.length() > MAX_HEADER_BYTES) {
-      fail(context, in, "the response to CONNECT is larger than " + MAX_HEADER_BYTES + " bytes");
+      fail(
+          context,
+          in,
+          "the response to CONNECT is larger than "
+              + SizeText.of(MAX_HEADER_BYTES)
+              + "; check the port of the proxy");
     }
   }
 
@@ -93,7 +99,7 @@ public final class ProxyHandshake extends ByteToMessageDecoder {
     return switch (status) {
       case "401", "407" -> "; check user and password in the URL of the proxy";
       case "403" -> "; the proxy must allow CONNECT to port " + target.port() + " of this host";
-      default -> "; check that it is a proxy, and can reach the endpoint";
+      default -> "; check that httpProxy points to a proxy that can reach the endpoint";
     };
   }
 }

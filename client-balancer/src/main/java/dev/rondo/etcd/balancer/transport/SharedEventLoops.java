@@ -67,7 +67,9 @@ public final class SharedEventLoops implements AutoCloseable {
     } catch (ClassNotFoundException | LinkageError e) {
       ConnectionLog.get()
           .warn(
-              "Netty's epoll transport does not fit its other modules and is not used; import netty-bom: {}",
+              "Netty's epoll transport is incompatible with the other Netty jars, so the client"
+                  + " uses NIO instead. Give all Netty jars the same version, for example by"
+                  + " importing netty-bom: {}",
               e.toString());
       return false;
     }
