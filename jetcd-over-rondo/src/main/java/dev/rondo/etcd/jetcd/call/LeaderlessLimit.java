@@ -1,6 +1,7 @@
 package dev.rondo.etcd.jetcd.call;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import java.time.Duration;
 import java.util.Map;
@@ -47,7 +48,10 @@ public final class LeaderlessLimit {
       leaderlessSince = time;
     }
     if (time - leaderlessSince > limit) {
-      String detail = calls.withReason("given up after " + Duration.ofSeconds(limit), null);
+      String detail =
+          calls.withReason(
+              "gave up waiting for a leader after " + DurationText.of(Duration.ofSeconds(limit)),
+              null);
       startTimes.forEach(
           (future, start) -> {
             if (time - start > limit) {

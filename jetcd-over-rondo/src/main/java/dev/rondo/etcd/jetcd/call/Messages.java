@@ -23,7 +23,7 @@ public final class Messages {
     try {
       return parser.parseFrom(message.toByteString());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("the parser is for another message", e);
+      throw new IllegalArgumentException("the parser does not match the message type", e);
     }
   }
 

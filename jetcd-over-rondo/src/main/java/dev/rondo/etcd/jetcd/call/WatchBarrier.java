@@ -2,6 +2,7 @@ package dev.rondo.etcd.jetcd.call;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -62,7 +63,9 @@ public final class WatchBarrier {
   }
 
   private EtcdException late(Duration timeout) {
-    String detail = "an earlier watch was not created within " + timeout;
+    String detail =
+        "not sent, because the call had to wait for an earlier watch, which was not created within "
+            + DurationText.of(timeout);
     return calls
         .outage("call", timeout)
         .orElseGet(() -> calls.timedOut("call", WriteOutcome.NOT_APPLIED, detail, null));

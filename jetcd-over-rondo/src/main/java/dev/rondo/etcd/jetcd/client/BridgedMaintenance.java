@@ -62,7 +62,7 @@ final class BridgedMaintenance implements Maintenance {
   public CompletableFuture<AlarmResponse> alarmDisarm(AlarmMember alarm) {
     if (alarm.getMemberId() == 0 || alarm.getAlarmType() == AlarmType.NONE) {
       throw new IllegalArgumentException(
-          "alarm must have a member and a type, like those that listAlarms returns");
+          "alarm must have a member ID and a type other than NONE; pass an alarm from listAlarms()");
     }
     return anyMember.call(
         Messages.rpc(Rpcs.Maintenance.ALARM_DISARM, MaintenanceGrpc.getAlarmMethod()),

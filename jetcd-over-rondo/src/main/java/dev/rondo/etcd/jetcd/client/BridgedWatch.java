@@ -30,7 +30,8 @@ final class BridgedWatch implements Watch {
     requireNonNull(key, "key");
     if (option.withRequireLeader() && !hasWarned.getAndSet(true)) {
       log.warn(
-          "withRequireLeader has no effect over Rondo: every watch leaves a member without a leader, and resumes instead of calling onError");
+          "withRequireLeader has no effect over Rondo: if a watch's member has no leader, the watch"
+              + " fails over and resumes instead of calling onError");
     }
     BridgedWatcher watcher =
         new BridgedWatcher(watchers, option, namespace, requireNonNull(listener, "listener"));

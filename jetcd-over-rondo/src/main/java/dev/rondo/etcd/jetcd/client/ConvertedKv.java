@@ -94,7 +94,9 @@ final class ConvertedKv {
             && known.code() == Code.TOO_MANY_OPS
             && known.outcome() == WriteOutcome.NOT_APPLIED;
     if (isFull && !hasWarned.getAndSet(true)) {
-      log.warn("transactions that have no room for a slot are sent without exactlyOnce");
+      log.warn(
+          "a transaction has too many operations to add the write that exactlyOnce needs, so it is"
+              + " sent without the exactly-once guarantee. Make the transaction smaller");
     }
     return isFull;
   }

@@ -54,7 +54,8 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
     opened.send(SnapshotRequest.getDefaultInstance());
     opened.halfClose();
     opened.request(1);
-    var unused = result.whenComplete((all, failure) -> opened.cancel("the snapshot was given up"));
+    var unused =
+        result.whenComplete((all, failure) -> opened.cancel("the snapshot download was abandoned"));
   }
 
   @Override

@@ -107,7 +107,9 @@ final class WatchStarter {
     }
     if (end instanceof WatchEnd.TooLarge) {
       return EtcdExceptionFactory.newEtcdException(
-          ErrorCode.RESOURCE_EXHAUSTED, "the next event is larger than maxInboundMessageSize");
+          ErrorCode.RESOURCE_EXHAUSTED,
+          "the watch has ended, because its next event is larger than maxInboundMessageSize;"
+              + " raise that limit");
     }
     return FailureStyle.forListener(
         end instanceof WatchEnd.Refused refused ? refused.failure() : JetcdCalls.closed());

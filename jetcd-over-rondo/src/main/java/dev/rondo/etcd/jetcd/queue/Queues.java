@@ -148,7 +148,7 @@ public final class Queues {
 
   private static <T> CompletableFuture<T> emptyKey() {
     return CompletableFuture.failedFuture(
-        JetcdCalls.refusal(Code.EMPTY_KEY, "call", "the key is empty"));
+        JetcdCalls.refusal(Code.EMPTY_KEY, "call", "a key must not be empty"));
   }
 
   /** Reads the head of a queue; empty if the queue is. */

@@ -31,7 +31,7 @@ final class BridgeProperties {
   private static boolean isSet(String property) {
     String text = System.getProperty(property, "false").strip();
     if (!text.matches("(?i)true|false|")) {
-      throw new IllegalArgumentException(property + " must be true or false, was " + text);
+      throw new IllegalArgumentException(property + " must be true or false, but was " + text);
     }
     return !text.equalsIgnoreCase("false");
   }
@@ -52,7 +52,7 @@ final class BridgeProperties {
             () ->
                 new IllegalArgumentException(
                     TIMEOUT
-                        + " must be a time above zero, such as 500ms, 10s, 2m or PT10S, was "
+                        + " must be a positive duration, such as 500ms, 10s, 2m or PT10S, but was "
                         + text));
   }
 

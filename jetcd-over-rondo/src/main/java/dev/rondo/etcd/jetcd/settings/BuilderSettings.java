@@ -39,7 +39,8 @@ public final class BuilderSettings {
   /** Returns the builder of a connection, and logs the settings that it does not follow. */
   public static ConnectionBuilder<Connection> convert(ClientBuilder from) {
     if (from.target() == null) {
-      throw new IllegalStateException("a client needs endpoints or a target, was given neither");
+      throw new IllegalStateException(
+          "the client has no endpoints; call endpoints(...) or target(...) before build()");
     }
     GrpcTarget target = GrpcTarget.parse(from.target());
     ConnectionBuilder<Connection> to =

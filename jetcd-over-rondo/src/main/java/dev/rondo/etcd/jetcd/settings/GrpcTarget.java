@@ -39,7 +39,7 @@ public record GrpcTarget(String scheme, String authority, String path) {
    */
   public static String textOf(Collection<URI> endpoints, @Nullable String authority) {
     if (endpoints.isEmpty()) {
-      throw new IllegalArgumentException("endpoints must name at least one member, was empty");
+      throw new IllegalArgumentException("endpoints must not be empty");
     }
     Matcher srv = SRV_NAME.matcher(endpoints.iterator().next().toString());
     if (endpoints.size() == 1 && srv.matches()) {
@@ -59,7 +59,7 @@ public record GrpcTarget(String scheme, String authority, String path) {
 
   private static IllegalArgumentException noEndpoint(String text) {
     return new IllegalArgumentException(
-        "endpoint must be a URL such as http://10.0.0.1:2379, was " + UrlText.quoted(text));
+        "endpoint must be a URL such as http://10.0.0.1:2379, but was " + UrlText.quoted(text));
   }
 
   /**
@@ -84,9 +84,10 @@ public record GrpcTarget(String scheme, String authority, String path) {
               : new GrpcTarget(scheme, parts.group(2), parts.group(3));
       default ->
           throw new IllegalArgumentException(
-              "target must have the scheme ip, dns, dns+srv, http or https, was "
+              "the target's scheme must be ip, dns, dns+srv, http or https, but was "
                   + scheme
-                  + ". For endpoints from elsewhere, use RondoJetcd.over and Connection.replaceEndpoints");
+                  + ". To supply endpoints from another source, create the client with"
+                  + " RondoJetcd.over and call Connection.replaceEndpoints");
     };
   }
 

@@ -30,15 +30,15 @@ record JetcdCopy(Kind kind, String location) {
 
   private static final String EXCLUSION =
       """
-      Remove the dependency on io.etcd:jetcd-core. Where another one brings it (mvn \
+      Remove the dependency on io.etcd:jetcd-core. If it is a transitive dependency (see mvn \
       dependency:tree -Dincludes=io.etcd:jetcd-core), add \
-      <exclusion><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></exclusion>, or in \
-      Gradle exclude(group = "io.etcd", module = "jetcd-core")""";
+      <exclusion><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></exclusion> in \
+      Maven, or exclude(group = "io.etcd", module = "jetcd-core") in Gradle""";
 
   private static final String BUNDLED =
       """
-      %s has its own copy of jetcd, which no exclusion of io.etcd removes. If that jar holds \
-      only jetcd, exclude the jar itself.\s""";
+      %s has its own copy of jetcd, which excluding io.etcd artifacts does not remove. If that \
+      jar contains only jetcd, exclude the jar itself.\s""";
 
   /** Where the classes are, the worst case first. */
   enum Kind {
@@ -95,26 +95,26 @@ record JetcdCopy(Kind kind, String location) {
       case JETCD_CORE ->
           """
           jetcd and jetcd-over-rondo are both on the class path and have the same classes, so this \
-          program may not run on Rondo (found %s). %s"""
+          application might be running on jetcd instead of Rondo (found %s). %s"""
               .formatted(location, EXCLUSION);
       case MERGED ->
           """
-          jetcd and jetcd-over-rondo were merged into %s and have the same classes, so this program \
-          may not run on Rondo. %s. If a library has jetcd inside its own jar, leave io/etcd/** of \
-          that jar out when you merge"""
+          jetcd and jetcd-over-rondo were merged into %s and have the same classes, so this \
+          application might be running on jetcd instead of Rondo. %s. If a library has jetcd \
+          inside its own jar, exclude that jar's io/etcd/** files from the merge"""
               .formatted(location, EXCLUSION);
       case BEFORE_OURS ->
           BUNDLED.formatted(location)
               + """
-              It comes before jetcd-over-rondo on the class path, so this program does not run on \
-              Rondo. Put jetcd-over-rondo first, or remove it and use rondo-client, whose classes \
-              have other names""";
+              It comes before jetcd-over-rondo on the class path, so this application does not run \
+              on Rondo. Put jetcd-over-rondo first, or replace jetcd-over-rondo with rondo-client, \
+              whose class names do not conflict with jetcd's""";
       case BEHIND_OURS ->
           BUNDLED.formatted(location)
               + """
-              As long as jetcd-over-rondo comes first on the class path, this program runs on Rondo, \
-              and so does that library. It fails with a NoSuchMethodError if it passes renamed \
-              classes of gRPC, Netty or protobuf to jetcd""";
+              As long as jetcd-over-rondo comes first on the class path, both this application and \
+              that library run on Rondo. The library will fail with a NoSuchMethodError if it \
+              passes relocated (shaded) gRPC, Netty or protobuf types to jetcd's API""";
     };
   }
 }

@@ -18,20 +18,26 @@ final class UnusedSettings {
 
   private static final List<Unused> UNUSED =
       List.of(
-          new Unused("retryDelay", ClientBuilder::retryDelay, "calls are retried sooner"),
+          new Unused(
+              "retryDelay",
+              ClientBuilder::retryDelay,
+              "the client uses its own, shorter backoff between retries"),
           new Unused(
               "loadBalancerPolicy",
               ClientBuilder::loadBalancerPolicy,
-              "writes go to the leader, and reads to all members in turn"),
+              "writes go to the leader, and reads go to all members round-robin"),
           new Unused(
               "connectTimeout",
               ClientBuilder::connectTimeout,
-              "an endpoint has three seconds, and is then tried again"),
+              "each connection attempt times out after 3 s, and is then retried"),
           new Unused(
               "lazyInitialization",
               ClientBuilder::lazyInitialization,
               "the client connects in the background"),
-          new Unused("useVertx", ClientBuilder::isUsingVertx, "the client has threads of its own"));
+          new Unused(
+              "useVertx",
+              ClientBuilder::isUsingVertx,
+              "the client uses its own threads instead of Vert.x"));
 
   private UnusedSettings() {}
 
@@ -44,24 +50,32 @@ final class UnusedSettings {
     }
     if (!BuilderSettings.hasLogin(builder)
         && (builder.user() != null || builder.password() != null)) {
-      log.warn("the client does not log in: it needs both a user and a password");
+      log.warn(
+          "the client does not authenticate, because the user or the password is missing or empty;"
+              + " set both or neither");
     }
     if (builder.sslContext() == null) {
       logWithoutTls(builder, target);
     }
     if (builder.discovery() && !target.isSrv()) {
-      log.warn("discovery has no effect: it needs one name such as _etcd-client._tcp.example.com");
+      log.warn(
+          "discovery has no effect, because the client was not given a DNS SRV name. Set exactly"
+              + " one endpoint, such as _etcd-client._tcp.example.com, or turn discovery off");
     }
     if (target.isDns()) {
       log.warn(
-          "a dns target is one endpoint, whose addresses the system's DNS servers give and are tried in turn: for a faster failover, list the members or use dns+srv");
+          "a dns target is one endpoint: the client resolves its name with the system's DNS"
+              + " servers, and connects to each member that it finds. If the name does not have an"
+              + " address for every member, list the members or use dns+srv");
     }
   }
 
   private static void logWithoutTls(ClientBuilder builder, GrpcTarget target) {
     if (Stream.concat(Stream.of(target.scheme()), builder.endpoints().stream().map(URI::getScheme))
         .anyMatch("https"::equalsIgnoreCase)) {
-      log.warn("https endpoints are used without TLS, as by jetcd: set an sslContext");
+      log.warn(
+          "https endpoints are used without TLS, because no sslContext is set (jetcd does the"
+              + " same). Set an sslContext, or change the endpoints to http");
     }
   }
 }
