@@ -27,7 +27,7 @@ final class AddressCodec implements Codec<ServiceAddress> {
   public Bytes encode(ServiceAddress address) {
     if (address.host().matches("[0.:]+")) {
       throw new IllegalArgumentException(
-          "host must be one that callers can reach, was " + address.host());
+          "host must be an address that callers can reach, but was " + address.host());
     }
     JsonObject metadata = new JsonObject();
     new TreeMap<>(address.metadata()).forEach(metadata::addProperty);
@@ -41,8 +41,8 @@ final class AddressCodec implements Codec<ServiceAddress> {
   private static Bytes checkSize(Bytes entry) {
     if (entry.size() > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "an entry with its metadata must be at most %s bytes, was %s"
-              .formatted(MAX_BYTES, entry.size()));
+          "a registry entry, including its metadata, must be at most %s KiB, but was %s bytes"
+              .formatted(MAX_BYTES / 1024, entry.size()));
     }
     return entry;
   }

@@ -4,6 +4,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.coordination.ServiceRegistry;
 import io.grpc.Server;
+import java.math.BigDecimal;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -63,7 +64,8 @@ public final class EtcdNaming {
    */
   public EtcdNaming withDrainTime(Duration drainTime) {
     if (drainTime.isNegative()) {
-      throw new IllegalArgumentException("drainTime must not be negative, was " + drainTime);
+      throw new IllegalArgumentException(
+          "drainTime must not be negative, but was " + format(drainTime));
     }
     return new EtcdNaming(registry, drainTime, isRoundRobin);
   }
@@ -99,7 +101,8 @@ public final class EtcdNaming {
     throw new IllegalArgumentException(
         "the server listens on "
             + sockets
-            + ", so pass the ServiceAddress that its callers are to use");
+            + ", which is not one specific IP address; pass the ServiceAddress at which callers"
+            + " reach the server");
   }
 
   /**
@@ -117,7 +120,7 @@ public final class EtcdNaming {
 
   private static void checkRunning(Server server) {
     if (server.isShutdown()) {
-      throw new IllegalStateException("the server was shut down");
+      throw new IllegalStateException("cannot register a server that has been shut down");
     }
     try {
       server.getPort();
@@ -149,6 +152,15 @@ public final class EtcdNaming {
 
   @Override
   public String toString() {
-    return "EtcdNaming[drainTime=" + drainTime + ", roundRobin=" + isRoundRobin + "]";
+    return "EtcdNaming[drainTime=" + format(drainTime) + ", roundRobin=" + isRoundRobin + "]";
+  }
+
+  /** Formats a duration for a message, for example as {@code 1.5 s} or {@code 200 ms}. */
+  static String format(Duration duration) {
+    BigDecimal seconds =
+        BigDecimal.valueOf(duration.getSeconds()).add(BigDecimal.valueOf(duration.getNano(), 9));
+    return duration.isZero() || seconds.abs().compareTo(BigDecimal.ONE) >= 0
+        ? seconds.stripTrailingZeros().toPlainString() + " s"
+        : seconds.movePointRight(3).stripTrailingZeros().toPlainString() + " ms";
   }
 }

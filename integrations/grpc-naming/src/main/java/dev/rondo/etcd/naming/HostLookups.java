@@ -107,7 +107,8 @@ final class HostLookups {
         running.add(host);
       } catch (RejectedExecutionException e) {
         log.debug(
-            "the channel's offload executor is full; a lookup waits for the next interval", e);
+            "the channel's offload executor rejected a DNS lookup; retrying at the next interval",
+            e);
       }
     }
   }

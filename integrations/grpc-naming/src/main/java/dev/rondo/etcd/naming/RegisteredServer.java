@@ -58,6 +58,10 @@ public final class RegisteredServer implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "RegisteredServer[isShutdown=" + server.isShutdown() + ", drainTime=" + drainTime + "]";
+    return "RegisteredServer[isShutdown="
+        + server.isShutdown()
+        + ", drainTime="
+        + EtcdNaming.format(drainTime)
+        + "]";
   }
 }

@@ -25,10 +25,10 @@ public record ServiceAddress(String host, int port, Map<String, String> metadata
     if (!HOST.matcher(host).matches()) {
       // It is not quoted, because a URL in its place may contain a password.
       throw new IllegalArgumentException(
-          "host must be a name in ASCII or an IP address, without scheme and port");
+          "host must be an ASCII host name or an IP address, without a scheme or port");
     }
     if (port < 1 || port > 65535) {
-      throw new IllegalArgumentException("port must be from 1 to 65535, was " + port);
+      throw new IllegalArgumentException("port must be from 1 to 65535, but was " + port);
     }
     metadata = Map.copyOf(metadata);
   }

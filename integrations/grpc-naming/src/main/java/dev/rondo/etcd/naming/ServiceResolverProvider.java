@@ -37,7 +37,7 @@ final class ServiceResolverProvider extends NameResolverProvider {
       String scheme, ServiceRegistry<ServiceAddress> registry, boolean isRoundRobin) {
     if (!scheme.matches("[a-z][a-z0-9+.-]*")) {
       throw new IllegalArgumentException(
-          "scheme must be that of a URI, in lower case, was \"" + scheme + '"');
+          "scheme must be a valid URI scheme in lower case, but was \"" + scheme + '"');
     }
     this.scheme = scheme;
     this.registry = registry;
@@ -49,7 +49,11 @@ final class ServiceResolverProvider extends NameResolverProvider {
       NameResolverProvider other = GRPC.getProviderForScheme(scheme);
       if (other != null && !INSTALLED.contains(other)) {
         throw new IllegalStateException(
-            "the scheme " + scheme + " belongs to " + other.getClass().getName() + "; use another");
+            "the scheme "
+                + scheme
+                + " belongs to "
+                + other.getClass().getName()
+                + "; pass a different scheme to installResolver");
       }
       INSTALLED.addFirst(this);
       GRPC.register(this);

@@ -32,10 +32,10 @@ final class CallMeters implements CallObserver {
   CallMeters(Connection connection, RegisteredMeters meters) {
     this.connection = connection;
     this.meters = meters;
-    this.retries = meters.counter("retries", "Attempts that followed a failed one");
+    this.retries = meters.counter("retries", "Attempts that followed a failed attempt");
     this.unknownOutcomes =
         meters.counter(
-            "unknown.outcomes", "Calls of the application that failed, but may have been applied");
+            "unknown.outcomes", "Application calls that failed, but may have been applied");
   }
 
   @Override
@@ -55,7 +55,10 @@ final class CallMeters implements CallObserver {
           Tags tags =
               Tags.of(CallTags.OPERATION, call.operation(), CallTags.STATUS, CallTags.status(end));
           meters
-              .timer("background.calls", "Calls that no request waited for", tags)
+              .timer(
+                  "background.calls",
+                  "Calls that the client makes by itself, or that are marked as background work",
+                  tags)
               .record(end.duration());
           return;
         }
@@ -70,7 +73,7 @@ final class CallMeters implements CallObserver {
   private Counter failures(CallStart call, Code code) {
     return meters.counter(
         "failures",
-        "Calls of the application that failed",
+        "Application calls that failed",
         CallTags.OPERATION,
         call.operation(),
         CallTags.STATUS,
@@ -89,7 +92,7 @@ final class CallMeters implements CallObserver {
     removeTimersOfFormerEndpoints();
     Tags tags =
         Tags.of("endpoint", CallTags.endpoint(attempt), CallTags.STATUS, CallTags.status(attempt));
-    Timer timer = meters.timer("attempts", "Attempts of calls at each endpoint", tags);
+    Timer timer = meters.timer("attempts", "The latency of call attempts on each endpoint", tags);
     attempts.put(kind, timer);
     return timer;
   }

@@ -67,9 +67,10 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
 
   private synchronized void countEvents(RegisteredMeters meters) {
     Counter undecodable = meters.counter("undecodable", "Values that a codec could not decode");
-    Counter pauses = meters.counter("pauses", "Times that this process has not run for seconds");
+    Counter pauses =
+        meters.counter("pauses", "Times that this process was frozen for several seconds");
     Counter disconnects =
-        meters.counter("disconnects", "Endpoints that were lost or could not be reached");
+        meters.counter("disconnects", "Times that an endpoint was disconnected or unreachable");
     ENDING_KINDS.forEach(kind -> unhandledEnds(meters, kind)); // so that the first end is a rise
     subscriptions.add(
         connection.addListener(
@@ -88,7 +89,10 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
 
   private static Counter unhandledEnds(RegisteredMeters meters, String kind) {
     return meters.counter(
-        "unhandled.ends", "What has ended by itself, without a handler for that", "kind", kind);
+        "unhandled.ends",
+        "Watches, caches, leases, locks and campaigns that ended by themselves and had no handler",
+        "kind",
+        kind);
   }
 
   /** Removes the meters from all registries. Until then, they keep the connection in memory. */

@@ -75,7 +75,7 @@ final class StateGauges {
         () -> leases.keptLeases().stream().map(KeptLeaseStatus::state));
     meters.timeGauge(
         "leases.margin",
-        "The shortest time until a kept lease may expire",
+        "The shortest time until a lease that the client keeps alive may expire",
         () ->
             leases.keptLeases().stream().map(KeptLeaseStatus::remaining).min(Duration::compareTo));
   }
@@ -87,11 +87,11 @@ final class StateGauges {
         () -> kv.watches().stream().map(WatchStatus::state));
     meters.timeGauge(
         "watches.lag",
-        "The longest time that a watch has been cut off, or has had an event waiting",
+        "The longest time that a watch has not been active, or has had an event waiting",
         () -> kv.watches().stream().map(WatchStatus::lag).max(Duration::compareTo));
     meters.timeGauge(
         "watches.staleness",
-        "The longest time since a watch was known to be current",
+        "The longest time since a watch was last known to be up to date",
         () -> kv.watches().stream().map(WatchStatus::staleness).max(Duration::compareTo));
     meters.gauge(
         "watches.buffered",
@@ -106,7 +106,7 @@ final class StateGauges {
         () -> kv.caches().stream().map(CacheStatus::state));
     meters.timeGauge(
         "caches.staleness",
-        "The longest time since a cache was known to be current",
+        "The longest time since a cache was last known to be up to date",
         () -> kv.caches().stream().map(CacheStatus::staleness).max(Duration::compareTo));
     meters.gauge(
         "caches.keys",

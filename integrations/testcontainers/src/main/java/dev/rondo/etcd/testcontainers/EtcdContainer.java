@@ -2,6 +2,7 @@ package dev.rondo.etcd.testcontainers;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.InternalServerErrorException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -269,7 +270,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     requireStarted("awaitHealthy");
     if (StatusPages.poll(timeout(), () -> Optional.of(this).filter(EtcdContainer::checkHealth))
         .isEmpty()) {
-      throw new NotHealthyException(name + " is not healthy after " + timeout() + output());
+      throw new NotHealthyException(name + " is not healthy after " + format(timeout()) + output());
     }
   }
 
@@ -293,6 +294,15 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     return healthWait.timeout();
   }
 
+  /** Formats a duration for a message, for example as {@code 1.5 s} or {@code 200 ms}. */
+  static String format(Duration duration) {
+    BigDecimal seconds =
+        BigDecimal.valueOf(duration.getSeconds()).add(BigDecimal.valueOf(duration.getNano(), 9));
+    return duration.isZero() || seconds.abs().compareTo(BigDecimal.ONE) >= 0
+        ? seconds.stripTrailingZeros().toPlainString() + " s"
+        : seconds.movePointRight(3).stripTrailingZeros().toPlainString() + " ms";
+  }
+
   private boolean isPaused() {
     return Boolean.TRUE.equals(getCurrentContainerInfo().getState().getPaused());
   }
@@ -312,7 +322,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
       lines.subList(LINES_AT_EACH_END, lines.size() - LINES_AT_EACH_END).clear();
       lines.add(LINES_AT_EACH_END, "...");
     }
-    return lines.isEmpty() ? "" : ". It has printed:\n" + String.join("\n", lines);
+    return lines.isEmpty() ? "" : ". Its output was:\n" + String.join("\n", lines);
   }
 
   /**

@@ -43,7 +43,7 @@ public final class EtcdContainerCluster implements Startable {
   /** Describes a cluster; see {@link #EtcdContainerCluster(String, int)}. */
   public EtcdContainerCluster(DockerImageName image, int members) {
     if (members < 1) {
-      throw new IllegalArgumentException("members must be at least 1, was " + members);
+      throw new IllegalArgumentException("members must be at least 1, but was " + members);
     }
     List<String> names = IntStream.range(0, members).mapToObj(index -> "etcd-" + index).toList();
     this.network = Network.newNetwork();
@@ -110,7 +110,7 @@ public final class EtcdContainerCluster implements Startable {
   public EtcdContainer member(int index) {
     if (index < 0 || index >= members.size()) {
       throw new IllegalArgumentException(
-          "index must be between 0 and " + (members.size() - 1) + ", was " + index);
+          "index must be between 0 and " + (members.size() - 1) + ", but was " + index);
     }
     return members.get(index);
   }
@@ -143,14 +143,17 @@ public final class EtcdContainerCluster implements Startable {
   public EtcdContainer awaitLeader() {
     Duration timeout = member(0).timeout();
     return StatusPages.poll(timeout, this::leader)
-        .orElseThrow(() -> new IllegalStateException("the cluster has no leader after " + timeout));
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the cluster has no leader after " + EtcdContainer.format(timeout)));
   }
 
   private Optional<EtcdContainer> leader() {
     List<EtcdContainer> active = members.stream().filter(EtcdContainer::isActive).toList();
     if (active.size() <= members.size() / 2) {
       throw new IllegalStateException(
-          "a leader needs a majority of the members, but %s of %s run and are not paused"
+          "the cluster cannot elect a leader, because only %s of %s members are running and not paused"
               .formatted(active.size(), members.size()));
     }
     // A former leader that was paused learns of its successor when it checks its health.

@@ -29,7 +29,7 @@ final class ExtraFlags {
     Matcher parts = FLAG.matcher(Objects.requireNonNull(flag, "flag"));
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "a flag must have the form --name or --name=value, was \"" + flag + '"');
+          "a flag must have the form --name or --name=value, but was \"" + flag + '"');
     }
     String name = parts.group(1);
     if (SET_BY_THE_CONTAINER.contains(name)) {
