@@ -54,6 +54,26 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-resolver-dns</artifactId>
     </dependency>
+    <!--
+      gRPC depends on the next four libraries too. They are declared here so that a Maven application
+      without the BOM gets our versions, with their security fixes, instead of gRPC's older ones.
+    -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
     <!-- Each platform would bring all others; see docs/decisions/libraries.md. -->
     <dependency>
       <groupId>io.netty</groupId>
