@@ -5,19 +5,25 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The token of one attempt or stream. If a server refuses it, this decides whether it is kept. */
 final class SentToken {
   private final GrpcCalls calls;
   private final Token token;
-  private final Set<MemberKey> avoided; // used only if no other endpoint can take the attempt
+
+  /**
+   * Matches the members that the picker can only have chosen as a last resort, because they have
+   * been avoided for the whole attempt. If the avoidance has ended since the attempt began, the
+   * picker may have chosen the member in the normal way.
+   */
+  private final Predicate<MemberKey> lastResorts;
 
   SentToken(GrpcCalls calls, Token token) {
     this.calls = calls;
     this.token = token;
-    this.avoided = token.avoided();
+    this.lastResorts = token.stillAvoided();
   }
 
   /**
@@ -37,7 +43,7 @@ final class SentToken {
         tokens.replace(token);
         return true;
       }
-      if (mayBeValidElsewhere && hasOtherMember() && !avoided.contains(member)) {
+      if (mayBeValidElsewhere && hasOtherMember() && !lastResorts.test(member)) {
         return true;
       }
     }

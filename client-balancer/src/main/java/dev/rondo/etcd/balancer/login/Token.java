@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +151,19 @@ public final class Token {
     return avoidedUntilAge.isEmpty()
         ? Set.of()
         : avoidedUntilAge.keySet().stream().filter(this::isAvoided).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns a test for the members that are avoided now and are still avoided when the test runs.
+   * Unlike {@link #avoided}, the test ignores later rejections, and also notices when the period
+   * for which a member is avoided has ended.
+   */
+  public Predicate<MemberKey> stillAvoided() {
+    if (avoidedUntilAge.isEmpty()) {
+      return member -> false;
+    }
+    Map<MemberKey, Long> snapshot = Map.copyOf(avoidedUntilAge);
+    return member -> age() < snapshot.getOrDefault(member, Long.MIN_VALUE);
   }
 
   private boolean isAvoided(MemberKey member) {
