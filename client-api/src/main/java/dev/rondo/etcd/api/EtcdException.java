@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.Internal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,31 @@ public class EtcdException extends RuntimeException {
   private final String reason;
   private final @Nullable String endpoint;
   private final int attempts;
+
+  /**
+   * Creates an exception for your own unit tests, for example to be thrown by a mock. It stands for
+   * a call that has failed with {@code code} and has not changed anything.
+   *
+   * <pre>{@code
+   * EtcdException failure = EtcdException.forTest(Code.NO_LEADER);
+   * }</pre>
+   */
+  public static EtcdException forTest(Code code) {
+    return forTest(code, WriteOutcome.NOT_APPLIED);
+  }
+
+  /**
+   * Creates an exception with the given code and outcome for your own unit tests. Its {@link
+   * #operation} is {@code test}, and it has no endpoint and no attempts.
+   *
+   * @return an {@link OutcomeUnknownException} if {@code outcome} is {@link WriteOutcome#UNKNOWN},
+   *     and otherwise a plain {@code EtcdException}
+   */
+  public static EtcdException forTest(Code code, WriteOutcome outcome) {
+    requireNonNull(code, "code");
+    requireNonNull(outcome, "outcome");
+    return of(code, outcome, "test", "simulated failure with code " + code, null);
+  }
 
   /**
    * Returns the exception for a failed call. This is an {@link OutcomeUnknownException} if the

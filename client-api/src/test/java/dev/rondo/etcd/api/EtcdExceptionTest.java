@@ -3,6 +3,8 @@ package dev.rondo.etcd.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class EtcdExceptionTest {
   @Test
@@ -22,6 +24,27 @@ class EtcdExceptionTest {
     assertThat(failure.operation()).isEqualTo("put");
     assertThat(failure.endpoint()).contains("https://10.0.0.1:2379");
     assertThat(failure.attempts()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Code.class)
+  void forTestCreatesAFailureThatWasNotApplied(Code code) {
+    EtcdException failure = EtcdException.forTest(code);
+
+    assertThat(failure)
+        .isExactlyInstanceOf(EtcdException.class)
+        .hasMessage("test: simulated failure with code " + code);
+    assertThat(failure.code()).isEqualTo(code);
+    assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+  }
+
+  @Test
+  void forTestCreatesAnOutcomeUnknownExceptionForAnUnknownOutcome() {
+    EtcdException failure = EtcdException.forTest(Code.DEADLINE_EXCEEDED, WriteOutcome.UNKNOWN);
+
+    assertThat(failure).isInstanceOf(OutcomeUnknownException.class);
+    assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
+    assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
   }
 
   @Test
