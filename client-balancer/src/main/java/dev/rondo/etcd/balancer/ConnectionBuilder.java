@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.internal.Internal;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -57,6 +58,7 @@ public final class ConnectionBuilder<T> {
   private PickPolicy policy = PickPolicy.QUICKEST;
   private LivenessSettings liveness = LivenessSettings.DEFAULT;
   private @Nullable Duration heartbeat; // null for the default
+  private Duration connectTimeout = Duration.ofSeconds(3);
   private int maxConnectionsPerEndpoint = 7;
   private GrpcTuning tuning = GrpcTuning.builder().build();
   private @Nullable UserCredentials userCredentials;
@@ -413,6 +415,28 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Sets the timeout for one attempt to connect to an endpoint. The timeout covers the TCP
+   * connection, the proxy and TLS handshakes, and the member's response to a first small request.
+   * It does not cover the DNS lookup. After a timeout, the client tries again in the background.
+   *
+   * <p>This setting does not limit how long a call waits for a connection. The {@linkplain
+   * CallSettings.Builder#timeout call timeout} does that.
+   *
+   * <p>If a member completes the handshakes but does not respond in time, it may only be busy. The
+   * client then doubles the timeout for each further attempt, up to four times the configured
+   * value. Whatever the value, Netty ends a TLS handshake after 10 s.
+   *
+   * @param timeout between 100 ms and one hour; 3 s by default
+   * @throws IllegalArgumentException if {@code timeout} is outside that range
+   */
+  public ConnectionBuilder<T> connectTimeout(Duration timeout) {
+    requireNonNull(timeout, "timeout");
+    requireTick("connectTimeout", timeout);
+    connectTimeout = timeout;
+    return this;
+  }
+
+  /**
    * Sets the liveness check, which disconnects an endpoint that seems connected but does not
    * respond.
    *
@@ -495,7 +519,8 @@ public final class ConnectionBuilder<T> {
   private static void requireTick(String name, Duration duration) {
     if (duration.compareTo(Duration.ofMillis(100)) < 0
         || duration.compareTo(Duration.ofHours(1)) > 0) {
-      throw new IllegalArgumentException(name + " must be PT0.1S to PT1H, was " + duration);
+      throw new IllegalArgumentException(
+          name + " must be between 100 ms and 1 h, but was " + DurationText.of(duration));
     }
   }
 
@@ -548,6 +573,7 @@ public final class ConnectionBuilder<T> {
             executor,
             policy,
             heartbeat == null ? liveness : liveness.withHeartbeat(heartbeat),
+            connectTimeout,
             maxConnectionsPerEndpoint,
             tuning,
             userCredentials,

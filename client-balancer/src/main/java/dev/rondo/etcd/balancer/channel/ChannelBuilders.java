@@ -71,7 +71,8 @@ final class ChannelBuilders {
           .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC sets it, and Netty would warn
     } else {
       sharedLoops.addTo(builder);
-      builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, 3_000);
+      int connectMillis = Math.toIntExact(context.settings().connectTimeout().toMillis());
+      builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis);
     }
     context.settings().tuning().channel().accept(builder);
     if (needsOwnLoops && ownLoops == null) {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.connector;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
@@ -27,11 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 final class AddressAttempt {
-  /**
-   * The initial timeout of the attempt, including the first probe. A peer that exceeds it accepts
-   * connections but does not respond.
-   */
-  static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
@@ -223,7 +219,7 @@ final class AddressAttempt {
     fail(
         ConnectFailure.of(
             FailureKind.UNRESPONSIVE,
-            "no response from the server within " + limit.toSeconds() + " s"));
+            "no response from the server within " + DurationText.of(limit)));
   }
 
   private void fail(ConnectFailure why) {

@@ -41,6 +41,12 @@ final class ConnectAttempt {
    */
   private static final int MAX_PER_ADDRESS = 6;
 
+  /**
+   * How often the attempt checks that its host lookup is still running. The lookup gets a thread
+   * much sooner, even on a busy machine.
+   */
+  private static final Duration LOOKUP_CHECK_INTERVAL = Duration.ofSeconds(3);
+
   static final ConnectFailure NOTHING_TO_TRY =
       ConnectFailure.of(FailureKind.OTHER, "the host has no new address");
 
@@ -120,7 +126,7 @@ final class ConnectAttempt {
   }
 
   private void checkLookupLater() {
-    next = context.timers().schedule(this::checkLookup, AddressAttempt.TIMEOUT);
+    next = context.timers().schedule(this::checkLookup, LOOKUP_CHECK_INTERVAL);
   }
 
   private void lookUp() {

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public record ConnectionSettings(
     @Nullable Executor executor,
     PickPolicy policy,
     LivenessSettings liveness,
+    Duration connectTimeout,
     int maxConnectionsPerEndpoint,
     GrpcTuning tuning,
     @Nullable UserCredentials user,

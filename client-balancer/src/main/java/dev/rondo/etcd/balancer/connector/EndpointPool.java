@@ -53,8 +53,7 @@ public final class EndpointPool implements SearchedEndpoint {
   private final Endpoint endpoint;
   private final PoolListener listener;
   private final BalancerContext context;
-  private final GrowingTimeout connectTimeout =
-      new GrowingTimeout(AddressAttempt.TIMEOUT, AddressAttempt.TIMEOUT.multipliedBy(4));
+  private final GrowingTimeout connectTimeout;
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
   private final Set<Long> shownMembers = new HashSet<>();
@@ -70,6 +69,8 @@ public final class EndpointPool implements SearchedEndpoint {
     this.endpoint = endpoint;
     this.listener = listener;
     this.context = context;
+    Duration configured = context.channel().settings().connectTimeout();
+    this.connectTimeout = new GrowingTimeout(configured, configured.multipliedBy(4));
   }
 
   public List<ConnectedMember> members() {

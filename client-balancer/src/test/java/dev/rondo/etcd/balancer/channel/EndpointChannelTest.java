@@ -33,6 +33,7 @@ import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -63,6 +64,7 @@ class EndpointChannelTest {
                   null,
                   PickPolicy.ROUND_ROBIN,
                   LivenessSettings.DEFAULT,
+                  Duration.ofSeconds(3),
                   1,
                   GrpcTuning.builder().build(),
                   null,

@@ -92,6 +92,7 @@ public final class EtcdFactory {
         "max-connections-per-endpoint",
         properties.maxConnectionsPerEndpoint(),
         builder::maxConnectionsPerEndpoint);
+    set("connect-timeout", properties.connectTimeout(), builder::connectTimeout);
     set("policy", properties.policy(), builder::policy);
     set(
         "liveness",

@@ -35,6 +35,7 @@ import org.springframework.util.unit.DataSize;
  * @param policy How calls are distributed over the endpoints. By default, "quickest".
  * @param maxConnectionsPerEndpoint Most connections for an endpoint that stands for several
  *     members. By default, 7.
+ * @param connectTimeout Timeout for one attempt to connect to an endpoint. By default, 3s.
  */
 @ConfigurationProperties(EtcdProperties.PREFIX)
 public record EtcdProperties(
@@ -60,7 +61,8 @@ public record EtcdProperties(
     @DefaultValue Liveness liveness,
     @DefaultValue HealthCheck health,
     @DefaultValue Config config,
-    @Nullable Integer maxConnectionsPerEndpoint) {
+    @Nullable Integer maxConnectionsPerEndpoint,
+    @Nullable Duration connectTimeout) {
   public static final String PREFIX = "rondo.etcd";
 
   public EtcdProperties {

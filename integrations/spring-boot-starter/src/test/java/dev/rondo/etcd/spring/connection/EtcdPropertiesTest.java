@@ -152,6 +152,7 @@ class EtcdPropertiesTest {
     "dns-servers=1:2:3, dns-servers:",
     "follow-members.enabled=true follow-members.interval=1ms, follow-members.interval:",
     "calls.timeout=0, calls.timeout:",
+    "connect-timeout=0, connect-timeout:",
     "liveness.probe=1ms, liveness:",
     "max-txn-ops=1, max-txn-ops:"
   })

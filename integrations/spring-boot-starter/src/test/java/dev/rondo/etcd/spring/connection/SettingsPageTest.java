@@ -96,6 +96,7 @@ class SettingsPageTest {
   @CsvSource({
     "Client builder, allowNewCluster, allowsNewCluster",
     "Client builder, maxConnectionsPerEndpoint, maxConnectionsPerEndpoint",
+    "Client builder, connectTimeout, connectTimeout",
     "Client builder, maxTxnOps, writes.maxTxnOps",
     "Client builder, policy, policy",
     "Client builder, liveness, liveness.quietThreshold liveness.probeTimeout",
