@@ -21,6 +21,7 @@ import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
+import dev.rondo.etcd.kv.range.ChildListing;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
@@ -401,7 +402,30 @@ public class AsyncKvClient {
    */
   public CompletableFuture<ConditionalPutResult> putIfAbsent(
       Bytes key, Bytes value, LeaseId lease) {
-    return putIf("putIfAbsent", Compare.missing(key), key, value, options -> options.lease(lease));
+    return putIfAbsent(key, value, options -> options.lease(lease));
+  }
+
+  /**
+   * Writes a key with options if it does not exist. The key and the value are encoded in UTF-8. See
+   * {@link KvClient#putIfAbsent(Bytes, Bytes, Consumer)}.
+   */
+  public CompletableFuture<ConditionalPutResult> putIfAbsent(
+      String key, String value, Consumer<PutOptions> options) {
+    return putIfAbsent(
+        Bytes.utf8(requireNonNull(key, "key")),
+        Bytes.utf8(requireNonNull(value, "value")),
+        options);
+  }
+
+  /**
+   * Writes a key with a TTL or a lease if the key does not exist; see {@link
+   * KvClient#putIfAbsent(Bytes, Bytes, Consumer)}.
+   */
+  public CompletableFuture<ConditionalPutResult> putIfAbsent(
+      Bytes key, Bytes value, Consumer<PutOptions> options) {
+    requireNonNull(options, "options");
+    Consumer<PutOptions> checked = options.andThen(PutOptions::checkForPutIfAbsent);
+    return putIf("putIfAbsent", Compare.missing(key), key, value, checked);
   }
 
   /**
@@ -465,7 +489,7 @@ public class AsyncKvClient {
   private CompletableFuture<ConditionalPutResult> putIf(
       String operation, Compare condition, Bytes key, Bytes value, Consumer<PutOptions> options) {
     Txn txn = Txn.when(condition).then(Op.put(key, value, options)).orElse(Op.get(key));
-    TtlLeases leases = requests.newLeases();
+    TtlLeases leases = requests.newLeases().awaitingRevocation();
     return sender.txn(operation, requests.txn(txn, leases), leases, results::conditionalPut);
   }
 
@@ -516,6 +540,36 @@ public class AsyncKvClient {
     ScanOptions chosen = new ScanOptions();
     options.accept(chosen);
     return ScanPage.read(calls, namespace, range, chosen);
+  }
+
+  /** Lists the direct children of a prefix; see {@link KvClient#children}. */
+  public CompletableFuture<List<String>> children(String prefix) {
+    return ChildListing.start(calls, namespace, Bytes.utf8(requireNonNull(prefix, "prefix")));
+  }
+
+  /** Watches one key, encoded in UTF-8; see {@link #watch(Bytes, WatchListener)}. */
+  public CompletableFuture<Watch> watch(String key, WatchListener listener) {
+    return watch(KeyRange.key(key), listener);
+  }
+
+  /**
+   * Notifies {@code listener} of every change to one key from now on. The key does not have to
+   * exist yet. See {@link #watch(KeyRange, Consumer, WatchListener)} for the details.
+   */
+  public CompletableFuture<Watch> watch(Bytes key, WatchListener listener) {
+    return watch(KeyRange.key(key), listener);
+  }
+
+  /** Watches one key, encoded in UTF-8, with options; see {@link #watch(Bytes, WatchListener)}. */
+  public CompletableFuture<Watch> watch(
+      String key, Consumer<WatchOptions> options, WatchListener listener) {
+    return watch(KeyRange.key(key), options, listener);
+  }
+
+  /** Watches one key with options; see {@link #watch(Bytes, WatchListener)}. */
+  public CompletableFuture<Watch> watch(
+      Bytes key, Consumer<WatchOptions> options, WatchListener listener) {
+    return watch(KeyRange.key(key), options, listener);
   }
 
   /** Watches a range from now on; see {@link #watch(KeyRange, Consumer, WatchListener)}. */

@@ -372,13 +372,42 @@ public class KvClient {
 
   /**
    * Writes a key if it does not exist, and attaches it to {@code lease}, in one transaction. For a
-   * key that just expires, use {@link #txn} with {@link Compare#missing(Bytes)} and {@link
-   * PutOptions#ttl}.
+   * key that only has to expire, use {@link #putIfAbsent(Bytes, Bytes, Consumer)} with a TTL.
    *
    * @param lease {@link LeaseId#NONE} for no lease
    */
   public ConditionalPutResult putIfAbsent(Bytes key, Bytes value, LeaseId lease) {
     return Blocking.await(direct.putIfAbsent(key, value, lease));
+  }
+
+  /**
+   * Writes a key with options if it does not exist. The key and the value are encoded in UTF-8. See
+   * {@link #putIfAbsent(Bytes, Bytes, Consumer)}.
+   */
+  public ConditionalPutResult putIfAbsent(String key, String value, Consumer<PutOptions> options) {
+    return Blocking.await(direct.putIfAbsent(key, value, options));
+  }
+
+  /**
+   * Writes a key with a TTL or a lease if the key does not exist. This is the usual way to detect
+   * duplicates:
+   *
+   * <pre>{@code
+   * Duration ttl = Duration.ofHours(1);
+   * boolean isFirst = kv.putIfAbsent("seen/17", "", put -> put.ttl(ttl)).succeeded();
+   * }</pre>
+   *
+   * <p>With {@link PutOptions#ttl}, the call first grants a lease. If the key already exists, the
+   * key and its TTL stay unchanged, and the call revokes the unused lease before it returns. It
+   * waits at most one second for that, and then leaves the revocation to the background. A lease
+   * that cannot be revoked expires after its TTL.
+   *
+   * @param options may set {@link PutOptions#ttl} or {@link PutOptions#lease}
+   * @throws IllegalArgumentException if the options set {@code prevKv}, {@code ignoreValue} or
+   *     {@code ignoreLease}, which need an existing key
+   */
+  public ConditionalPutResult putIfAbsent(Bytes key, Bytes value, Consumer<PutOptions> options) {
+    return Blocking.await(direct.putIfAbsent(key, value, options));
   }
 
   /**
@@ -446,6 +475,59 @@ public class KvClient {
    */
   public Scan scan(KeyRange range, Consumer<ScanOptions> options) {
     return new Scan(Blocking.await(direct.scan(range, options)));
+  }
+
+  /**
+   * Lists the direct children of a prefix, like the entries of a directory. For the keys {@code
+   * app/name}, {@code app/db/host} and {@code app/db/port}, this example returns {@code ["db/",
+   * "name"]}:
+   *
+   * <pre>{@code
+   * List<String> names = kv.children("app/");
+   * }</pre>
+   *
+   * <p>The names are relative to the prefix, in key order, and all from one revision. A child that
+   * has keys under it ends with a slash. If {@code app/db} is also a key itself, the list contains
+   * both {@code db} and {@code db/}. A key that equals the prefix is not listed.
+   *
+   * <p>The client reads no values, and skips over the keys under each child. The amount of data
+   * that it receives therefore depends on the number of children, and not on the number of keys
+   * under them. The listing may need several requests, which share one call timeout. It needs the
+   * permission to read the whole prefix.
+   *
+   * @param prefix normally ends with a slash, because none is added: {@code children("app")}
+   *     returns {@code ["/"]} for the keys above. The empty prefix lists the top level.
+   * @return an immutable list, which is empty if the prefix has no children
+   * @throws EtcdException with code {@code UNDECODABLE} if the name of a child is not valid UTF-8.
+   *     Use {@link #scan(KeyRange, Consumer)} to read such keys.
+   */
+  public List<String> children(String prefix) {
+    return Blocking.await(direct.children(prefix));
+  }
+
+  /** Watches one key, encoded in UTF-8; see {@link #watch(Bytes, WatchListener)}. */
+  public Watch watch(String key, WatchListener listener) {
+    return watch(KeyRange.key(key), listener);
+  }
+
+  /**
+   * Notifies {@code listener} of every change to one key from now on. The key does not have to
+   * exist yet. Keys that merely begin with {@code key} are not watched; use {@link
+   * KeyRange#prefix(Bytes)} for that. See {@link #watch(KeyRange, Consumer, WatchListener)} for the
+   * details.
+   */
+  public Watch watch(Bytes key, WatchListener listener) {
+    return watch(KeyRange.key(key), listener);
+  }
+
+  /** Watches one key, encoded in UTF-8, with options; see {@link #watch(Bytes, WatchListener)}. */
+  public Watch watch(String key, Consumer<WatchOptions> options, WatchListener listener) {
+    return watch(KeyRange.key(key), options, listener);
+  }
+
+  /** Watches one key with options; see {@link #watch(Bytes, WatchListener)}. */
+  public Watch watch(Bytes key, Consumer<WatchOptions> options, WatchListener listener) {
+    return watch(KeyRange.key(key), options, listener);
   }
 
   /** Watches a range from now on; see {@link #watch(KeyRange, Consumer, WatchListener)}. */

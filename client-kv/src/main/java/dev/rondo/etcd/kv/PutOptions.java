@@ -64,6 +64,23 @@ public final class PutOptions {
     return put.chosen();
   }
 
+  /** Rejects the options that only apply to a key that already exists. */
+  void checkForPutIfAbsent() {
+    if (request.getPrevKv()) {
+      throw new IllegalArgumentException(
+          "putIfAbsent does not accept prevKv, because a new key has no previous value."
+              + " If the key exists, existing() in the result returns it");
+    }
+    if (request.getIgnoreValue()) {
+      throw new IllegalArgumentException(
+          "putIfAbsent does not accept ignoreValue, because a new key has no value to keep");
+    }
+    if (request.getIgnoreLease()) {
+      throw new IllegalArgumentException(
+          "putIfAbsent does not accept ignoreLease, because a new key has no lease to keep");
+    }
+  }
+
   private ChosenPut chosen() {
     return new ChosenPut(request.build(), ttlSeconds);
   }

@@ -65,6 +65,11 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
     return new PageSize(fewer, maxKeys, fewer, shortest);
   }
 
+  /** Returns this size, with at most {@code limit} keys in the next page only. */
+  PageSize atMost(long limit) {
+    return new PageSize((int) Math.min(keys, limit), maxKeys, ceiling, shortest);
+  }
+
   /** Returns the size after a timeout, which a page of the same size may meet again and again. */
   public PageSize afterTimeout() {
     return new PageSize(Math.max(1, Math.min(FIRST, keys / 2)), maxKeys, ceiling, UNMEASURED);

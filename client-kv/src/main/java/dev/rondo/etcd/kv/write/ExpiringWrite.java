@@ -29,9 +29,16 @@ import java.util.function.Function;
  * revoked expires by itself.
  */
 public final class ExpiringWrite {
+  /**
+   * The longest time that a caller waits for the revocation of unused leases. The result of the
+   * write is already known, so a slow cluster must not hold it back for long.
+   */
+  private static final long MAX_REVOCATION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final WriteSender sender;
   private final WriteOperation<?> caller;
   private final List<LeaseGrantRequest> grants;
+  private final boolean awaitsRevocation;
   private final TxnRequest txn;
   private final Function<WriteSender, CompletableFuture<TxnResponse>> write;
 
@@ -44,6 +51,7 @@ public final class ExpiringWrite {
     this.sender = sender;
     this.caller = caller;
     this.grants = leases.grants();
+    this.awaitsRevocation = leases.awaitsRevocation();
     this.txn = txn;
     this.write = write;
   }
@@ -131,15 +139,32 @@ public final class ExpiringWrite {
   }
 
   private void applied(TxnResponse response) {
+    List<CompletableFuture<?>> revocations = new ArrayList<>();
     for (LeaseGrantRequest grant : grants) {
       List<ByteString> keys = keysPut(txn, response, grant.getID());
       if (keys.isEmpty()) {
-        release(grant);
+        revocations.add(tryRevoke(sender.calls(), caller.operation(), grant.getID()));
       } else {
         releaseFormer(keys, grant, response.getHeader().getRevision());
       }
     }
-    caller.succeed(() -> response);
+    if (awaitsRevocation && !revocations.isEmpty()) {
+      caller.succeedAfter(briefWaitFor(revocations), () -> response);
+    } else {
+      caller.succeed(() -> response);
+    }
+  }
+
+  /**
+   * Returns a future that succeeds when the revocations have ended, or else well before the
+   * caller's deadline. A close of the connection ends the revocations too.
+   */
+  private CompletableFuture<?> briefWaitFor(List<CompletableFuture<?>> revocations) {
+    CompletableFuture<?> wait =
+        CompletableFuture.allOf(revocations.toArray(CompletableFuture[]::new));
+    long nanos = Math.min(MAX_REVOCATION_WAIT_NANOS, caller.nanosLeft() / 2);
+    sender.calls().scheduler().unlessDone(wait, nanos, () -> wait.complete(null));
+    return wait;
   }
 
   private void releaseFormer(List<ByteString> keys, LeaseGrantRequest grant, long revision) {
@@ -186,20 +211,29 @@ public final class ExpiringWrite {
     release(sender.calls(), caller.operation(), grant.getID());
   }
 
+  /** Revokes a lease in the background. The caller does not wait, but a graceful close does. */
+  private static void release(Calls callers, String operation, long id) {
+    var unused = tryRevoke(callers, operation, id);
+  }
+
   /**
    * Revokes a lease unless it has a key after all: if a retry or a proxy has repeated a
    * transaction, the response is that of the second run. The application may also have given it
-   * another key. The caller does not wait for this, but a graceful close does.
+   * another key.
+   *
+   * @return a future that succeeds when the attempt has ended, even if the revocation has failed
    */
-  private static void release(Calls callers, String operation, long id) {
+  private static CompletableFuture<Boolean> tryRevoke(Calls callers, String operation, long id) {
     Calls calls = callers.with(callers.settings().with(call -> call.background(true))).followUp();
     Runnable onEnd;
     try {
       onEnd = calls.begin(operation);
     } catch (EtcdException closed) {
-      return;
+      return CompletableFuture.completedFuture(false);
     }
-    var unused = revokeIfEmpty(calls, id).whenComplete((done, failure) -> onEnd.run());
+    return revokeIfEmpty(calls, id)
+        .whenComplete((done, failure) -> onEnd.run())
+        .exceptionally(failure -> false);
   }
 
   private static CompletableFuture<Boolean> revokeIfEmpty(Calls calls, long id) {

@@ -14,8 +14,23 @@ public final class TtlLeases {
   private final LongSupplier ids;
   private final List<LeaseGrantRequest> grants = new ArrayList<>();
 
+  private boolean awaitsRevocation;
+
   public TtlLeases(LongSupplier ids) {
     this.ids = ids;
+  }
+
+  /**
+   * Makes the call wait briefly for the revocation of the leases that it has not used. By default,
+   * those leases are revoked after the call has returned.
+   */
+  public TtlLeases awaitingRevocation() {
+    awaitsRevocation = true;
+    return this;
+  }
+
+  boolean awaitsRevocation() {
+    return awaitsRevocation;
   }
 
   /** Returns the id of the lease for this time to live. */

@@ -119,6 +119,8 @@ public final class ScanBenchmark {
     reads.put(
         "Rondo, `scan` with 1,000 keys in a page",
         () -> count(kv.scan(range, scan -> scan.pageSize(1_000))));
+    reads.put("Rondo, `scan` of keys only", () -> count(kv.scan(range, scan -> scan.keysOnly())));
+    reads.put("Rondo, `children`", () -> kv.children(PREFIX).size());
     reads.put(
         "Rondo, `cache`",
         () -> {
@@ -148,7 +150,7 @@ public final class ScanBenchmark {
   private static int count(Iterable<KeyValue> scan) {
     int keys = 0;
     for (KeyValue kv : scan) {
-      keys += kv.value().isEmpty() ? 0 : 1;
+      keys += kv.key().isEmpty() ? 0 : 1;
     }
     return keys;
   }
@@ -174,7 +176,7 @@ public final class ScanBenchmark {
   private static String table(Map<String, double[]> seconds) {
     var table = new MarkdownTable(List.of("read"), List.of("time"));
     seconds.forEach(
-        (read, times) -> table.row(List.of(read), List.of(Spread.of(times).cell("%.2f", " s"))));
+        (read, times) -> table.row(List.of(read), List.of(Spread.of(times).cell("%.3f", " s"))));
     return table.toString();
   }
 }

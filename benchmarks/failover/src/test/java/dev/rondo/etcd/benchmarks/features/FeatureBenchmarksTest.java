@@ -44,6 +44,10 @@ class FeatureBenchmarksTest {
   @Test
   void measuresTheWaysToReadALargeRange() {
     assertThat(new ScanBenchmark(List.of("--rounds=1", "--keys=300")).run())
-        .contains("| Rondo, `scan` |", "| Rondo, `cache` |", "| stub, one `Range` |");
+        .contains(
+            "| Rondo, `scan` |",
+            "| Rondo, `children` |",
+            "| Rondo, `cache` |",
+            "| stub, one `Range` |");
   }
 }

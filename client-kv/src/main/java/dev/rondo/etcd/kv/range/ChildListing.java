@@ -1,0 +1,171 @@
+package dev.rondo.etcd.kv.range;
+
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.KeyText;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
+import dev.rondo.etcd.kv.range.RangeReader.Page;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the direct children of a prefix, for {@code KvClient.children}.
+ *
+ * <p>etcd has no such request, so this class reads keys-only pages at one revision. If a page ends
+ * among the descendants of a child, the next page starts after the last of those descendants.
+ *
+ * <p>Each step starts when the previous page has arrived, so the fields need no lock.
+ */
+public final class ChildListing extends OperationFuture<List<String>> {
+  private static final String OPERATION = "children";
+  private static final byte SEPARATOR = '/';
+
+  /**
+   * Limits the next page to this many keys for each child in the previous page. Pages therefore
+   * stay small while children have many descendants, and grow as fast as those of a scan otherwise.
+   * Reading this many keys takes less time than another round trip.
+   */
+  private static final long KEYS_PER_RECENT_CHILD = 32;
+
+  /**
+   * Allows the next page at least this many keys for each child that has been found so far. etcd
+   * counts all remaining keys for every request, so one request for each of thousands of children
+   * would cost it far more than larger pages do.
+   */
+  private static final long KEYS_PER_KNOWN_CHILD = 2;
+
+  private final RangeReader reader;
+  private final SharedDeadline deadline;
+  private final Bytes prefix;
+  private final List<String> names = new ArrayList<>();
+  private Runnable onEnd = () -> {}; // lets a graceful close continue
+  private Bytes lastName = Bytes.EMPTY;
+  private Revision revision = Revision.NONE; // until the first page has arrived
+
+  private ChildListing(Calls calls, Namespace namespace, Bytes prefix) {
+    super(OPERATION, WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
+    this.reader = new RangeReader(calls, namespace, OPERATION);
+    this.deadline = new SharedDeadline(calls.followUp(), OPERATION);
+    this.prefix = prefix;
+  }
+
+  /** Starts to list the children of {@code prefix}, which is relative to the namespace. */
+  public static CompletableFuture<List<String>> start(
+      Calls calls, Namespace namespace, Bytes prefix) {
+    return calls.observe(OPERATION, steps -> new ChildListing(steps, namespace, prefix).begin());
+  }
+
+  private ChildListing begin() {
+    try {
+      onEnd = reader.calls().begin(OPERATION);
+    } catch (EtcdException closed) {
+      end(null, closed);
+      return this;
+    }
+    readFromStart();
+    return this;
+  }
+
+  private void readFromStart() {
+    names.clear();
+    lastName = Bytes.EMPTY;
+    revision = Revision.NONE;
+    read(KeyRange.prefix(prefix), PageSize.first(Integer.MAX_VALUE));
+  }
+
+  private void read(KeyRange rest, PageSize size) {
+    var page = reader.with(deadline.calls()).read(rest, revision, size, /* isKeysOnly= */ true);
+    var unused = step(page).whenComplete(this::pageEnded);
+  }
+
+  private void pageEnded(@Nullable Page page, @Nullable Throwable failure) {
+    try {
+      if (page != null) {
+        add(page);
+      } else if (hasCode(failure, Code.COMPACTED) && !revision.equals(Revision.NONE)) {
+        readFromStart(); // the caller has not chosen the revision, so a newer one is as good
+      } else {
+        finish(null, Objects.requireNonNull(failure));
+      }
+    } catch (RuntimeException | Error e) { // nobody looks at the stage that runs this method
+      finish(null, e);
+    }
+  }
+
+  private void add(Page page) {
+    revision = page.revision();
+    int before = names.size();
+    for (KeyValue kv : page.kvs()) {
+      Bytes name = childName(kv.key());
+      if (!name.equals(lastName)) { // also skips the prefix itself, which comes first
+        names.add(decode(name));
+        lastName = name;
+      }
+    }
+    KeyRange rest = withoutDescendants(page.rest());
+    if (rest == null) {
+      finish(List.copyOf(names), null);
+      return;
+    }
+    long recent = Math.max(1, names.size() - before);
+    long limit = Math.max(KEYS_PER_RECENT_CHILD * recent, KEYS_PER_KNOWN_CHILD * names.size());
+    read(rest, page.nextSize().atMost(limit));
+  }
+
+  /** Returns the part of {@code key} after the prefix, up to and including the first separator. */
+  private Bytes childName(Bytes key) {
+    for (int i = prefix.size(); i < key.size(); i++) {
+      if (key.at(i) == SEPARATOR) {
+        return Bytes.of(Arrays.copyOfRange(key.toByteArray(), prefix.size(), i + 1));
+      }
+    }
+    return key.from(prefix.size());
+  }
+
+  private String decode(Bytes name) {
+    if (!KeyText.isText(name)) {
+      throw EtcdException.of(
+          Code.UNDECODABLE,
+          WriteOutcome.NOT_APPLIED,
+          OPERATION,
+          "the name of the child "
+              + KeyText.of(prefix.append(name))
+              + " is not valid UTF-8. Use scan(...) to read the keys as bytes",
+          null);
+    }
+    return name.utf8();
+  }
+
+  /** Returns the keys in {@code rest} that are not under the last child; null if there are none. */
+  private @Nullable KeyRange withoutDescendants(@Nullable KeyRange rest) {
+    if (rest == null || lastName.isEmpty() || lastName.at(lastName.size() - 1) != SEPARATOR) {
+      return rest;
+    }
+    KeyRange descendants = KeyRange.prefix(prefix.append(lastName));
+    return KeyRanges.minus(rest, descendants).stream().findFirst().orElse(null);
+  }
+
+  private void finish(@Nullable List<String> result, @Nullable Throwable failure) {
+    end(result, failure);
+    onEnd.run();
+  }
+
+  @Override
+  public long nanosLeft() {
+    return deadline.nanosLeft();
+  }
+}
