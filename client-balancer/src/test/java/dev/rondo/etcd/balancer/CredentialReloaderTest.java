@@ -125,7 +125,7 @@ class CredentialReloaderTest {
         .singleElement()
         .asString()
         .contains(
-            "credentials are kept as they were, and looked at again: the key in "
+            "cannot reload the TLS files; keeping the current ones and retrying: the key in "
                 + folder.resolve("client.key")
                 + " does not belong to the certificate in "
                 + certificate);

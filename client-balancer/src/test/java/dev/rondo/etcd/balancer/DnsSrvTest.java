@@ -137,9 +137,9 @@ class DnsSrvTest {
           .hasMessageContaining(
               "no endpoint could be reached within PT2S: "
                   + SECURE
-                  + ": names no endpoint, but "
+                  + ": no usable SRV records found, but "
                   + CLEAR
-                  + " does: it is used with DnsSrv.Builder.plaintext");
+                  + " has records; to use them without TLS, set DnsSrv.Builder.plaintext(true)");
       assertThat(first.calls()).isEmpty();
     }
   }
@@ -266,7 +266,7 @@ class DnsSrvTest {
       assertThat(failures().get(0).reason())
           .contains(
               switch (failure) {
-                case NO_SUCH_NAME -> CLEAR + ": names no endpoint";
+                case NO_SUCH_NAME -> CLEAR + ": no usable SRV records found";
                 case REFUSED -> "answered Refused(5)";
                 case SILENT -> "did not answer";
               });

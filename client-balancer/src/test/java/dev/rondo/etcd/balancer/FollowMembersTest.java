@@ -178,7 +178,8 @@ class FollowMembersTest {
 
       assertThat(failures())
           .containsExactly(
-              "a member of another cluster answered: the cluster's id must be c1, was dead");
+              "a member of another cluster answered (cluster ID dead instead of c1);"
+                  + " check where the endpoints lead");
       assertThat(endpoints(connection)).containsExactly(seed.endpoint());
       list(seed, CLUSTER, member(other.endpoint()));
       awaitEndpoints(connection, other.endpoint());

@@ -306,9 +306,10 @@ class HandshakeTest {
     NettySslContext usable = NettySslContext.of(GrpcSslContexts.forClient().build());
 
     assertThatThrownBy(() -> NettySslContext.of(forServers))
-        .hasMessageStartingWith("the SslContext must be for clients, was for servers");
+        .hasMessageStartingWith(
+            "the SslContext is a server context, but a client context is required");
     assertThatThrownBy(() -> NettySslContext.of(withoutAlpn))
-        .hasMessageStartingWith("the SslContext must offer h2 with ALPN, offers []");
+        .hasMessageStartingWith("the SslContext must offer HTTP/2 (h2) with ALPN, but offers []");
     assertThatThrownBy(Tls.builder().nettyContext(usable).trust(CERTIFICATES.ca())::build)
         .hasMessageStartingWith("nettyContext has trust and identity of its own");
   }

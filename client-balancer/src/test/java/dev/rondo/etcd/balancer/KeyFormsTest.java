@@ -176,7 +176,7 @@ class KeyFormsTest {
                 + " holds an encrypted key, which needs a password, but none was given to identity(...)");
     assertThatThrownBy(() -> Tls.builder().identity(certificate, key, "\u00e4".toCharArray()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the password of " + key + " must be printable ASCII, but is not");
+        .hasMessage("the password of " + key + " must contain only printable ASCII characters");
   }
 
   @Test
@@ -198,8 +198,8 @@ class KeyFormsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             key
-                + " must hold a key that is encrypted in a way the JDK knows, such as PBES2 with"
-                + " AES, but does not (openssl pkcs8 -topk8 -v2 aes-256-cbc converts it)");
+                + " must hold a key with an encryption that the JDK supports, such as PBES2 with"
+                + " AES (openssl pkcs8 -topk8 -v2 aes-256-cbc converts it)");
   }
 
   @Test
@@ -274,7 +274,8 @@ class KeyFormsTest {
 
     assertThatThrownBy(() -> Tls.builder().trust(cut))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(cut + " must hold whole PEM blocks, but one has no end (BEGIN CERTIFICATE)");
+        .hasMessage(
+            cut + " must hold whole PEM blocks, but a block has no END line (BEGIN CERTIFICATE)");
   }
 
   @Test
@@ -285,9 +286,11 @@ class KeyFormsTest {
     Path otherCurve = openSsl.ecKey("secp384r1");
 
     assertThatThrownBy(() -> Tls.builder().identity(certificate, rsa))
-        .hasMessage(rsa + " must hold a key of the certificate's kind (EC), but does not");
+        .hasMessage(
+            "the key in " + rsa + " is damaged or does not match the certificate's key type (EC)");
     assertThatThrownBy(() -> Tls.builder().identity(openSsl.certificate(rsa), key))
-        .hasMessage(key + " must hold a key of the certificate's kind (RSA), but does not");
+        .hasMessage(
+            "the key in " + key + " is damaged or does not match the certificate's key type (RSA)");
     assertThatThrownBy(() -> Tls.builder().identity(certificate, otherCurve))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
@@ -377,11 +380,11 @@ class KeyFormsTest {
                 + " must hold certificates that are marked as trusted, but has none (keytool"
                 + " -importcert marks them)");
     assertThatThrownBy(() -> Tls.builder().keyStore(certificate, PASSWORD))
-        .hasMessage(certificate + " must be a PKCS#12 file, but is none or is damaged");
+        .hasMessage(certificate + " is not a PKCS#12 file, or is damaged");
     byte[] half = Files.readAllBytes(store);
     Path cut = Files.write(folder.resolve("cut.p12"), Arrays.copyOf(half, half.length / 2));
     assertThatThrownBy(() -> Tls.builder().keyStore(cut, PASSWORD))
-        .hasMessage(cut + " must be a PKCS#12 file, but is none or is damaged");
+        .hasMessage(cut + " is not a PKCS#12 file, or is damaged");
   }
 
   @Test

@@ -521,7 +521,7 @@ class LoggedInCallsTest {
             () -> Connection.builder().user("a", new char[0]),
             "password must have at least one character, was empty",
             () -> Connection.builder().user("a", new char[] {'x', '\ud800'}),
-            "password must be text, and has half a character",
+            "password contains an unpaired surrogate",
             () -> Connection.builder().token(""),
             "token must have at least one character, was empty",
             () -> Connection.builder().token("clé"),

@@ -203,7 +203,7 @@ class MemberIdentificationTest {
                           assertThat(failure.reason())
                               .isEqualTo(
                                   "etcdserver: cluster ID mismatch (a member of cluster abcd answers"
-                                      + " there, which is not the cluster of the other endpoints)");
+                                      + " there, but the other endpoints lead to a different cluster)");
                         }));
     for (int i = 0; i < 6; i++) {
       Blocking.await(put(Calls.over(made)));
@@ -321,7 +321,9 @@ class MemberIdentificationTest {
     restartAs(0, 0xabcd);
     restartAs(1, 0xabcd);
     assertThat(awaitRefusal(0).reason())
-        .contains("a member of cluster abcd answers there, and no longer one of 1234")
+        .contains(
+            "a member of cluster abcd answers there,"
+                + " but this endpoint used to lead to cluster 1234")
         .contains(servers.get(2).endpoint());
     awaitRefusal(1);
     assertThat(connected(connection)).isZero();

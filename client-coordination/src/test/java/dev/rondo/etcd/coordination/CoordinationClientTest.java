@@ -33,7 +33,7 @@ class CoordinationClientTest {
     assertThatIllegalArgumentException().isThrownBy(() -> coordination.counter(""));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> coordination.semaphore("a", 0))
-        .withMessage("permits must be at least 1, was 0");
+        .withMessage("permits must be at least 1, but was 0");
     assertThatIllegalArgumentException().isThrownBy(() -> coordination.counter("a").next(0));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> coordination.lock("a").acquire(Duration.ofSeconds(-1)));
@@ -46,7 +46,7 @@ class CoordinationClientTest {
             EtcdException.class, () -> coordination.lock("a").acquire(Duration.ofMillis(100)));
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageStartingWith("lock: not acquired within PT0.1S");
+    assertThat(failure).hasMessageStartingWith("lock: not acquired within 100 ms");
   }
 
   @Test

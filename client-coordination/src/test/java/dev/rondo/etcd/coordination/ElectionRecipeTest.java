@@ -130,7 +130,7 @@ class ElectionRecipeTest extends TwoProcesses {
     Leadership leadership = first.election("a").campaign("first", FOREVER);
 
     assertThatThrownBy(() -> leadership.stopAndJoin(Thread.currentThread(), () -> {}))
-        .hasMessage("worker must be another thread, was the calling one");
+        .hasMessage("worker must not be the calling thread");
   }
 
   private static EtcdException failure(Code code) {

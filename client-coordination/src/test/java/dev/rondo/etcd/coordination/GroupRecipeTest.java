@@ -110,7 +110,7 @@ class GroupRecipeTest extends TwoProcesses {
           .allSatisfy(
               line ->
                   assertThat(line)
-                      .contains("a/edited", "without a lease or a name")
+                      .contains("a/edited", "has no lease or no member name")
                       .doesNotContain("secret"));
     }
   }

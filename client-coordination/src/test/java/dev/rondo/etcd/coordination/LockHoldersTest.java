@@ -82,7 +82,7 @@ class LockHoldersTest extends TwoProcesses {
     first.semaphore("a", 3).acquire(FOREVER);
 
     assertThatThrownBy(() -> second.semaphore("a", 5).acquire(FOREVER))
-        .hasMessageContaining("others use another number of permits than 5, namely 3");
+        .hasMessageContaining("the number of permits is 5 here, but 3 for the current holders");
   }
 
   @Test

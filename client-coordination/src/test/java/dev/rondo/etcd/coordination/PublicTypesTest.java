@@ -53,7 +53,7 @@ class PublicTypesTest extends TwoProcesses {
         .allMatch(text -> text.matches("[A-Za-z]+\\[.+]"))
         .noneMatch(text -> text.contains(SECRET) || text.contains("dev.rondo"))
         .contains(
-            "CoordinationClient[ttl=PT10S]",
+            "CoordinationClient[ttl=10 s]",
             "Lock[name=pool, kind=semaphore, permits=3]",
             "HeldLock[name=reports, token=2, isHeld=true]",
             "FencedLock[name=reentrant]",

@@ -167,7 +167,7 @@ class ServiceDirectoryTest extends TwoProcesses {
     var late = callers.directory("orders");
 
     assertThatThrownBy(() -> late.awaitLoaded(ofSeconds(30)))
-        .hasMessageContaining("not loaded within PT30S: ");
+        .hasMessageContaining("not loaded within 30 s: ");
     assertThatThrownBy(late::services).hasMessageContaining("not loaded yet: ");
     cluster.members().forEach(SimulatedMember::heal);
 

@@ -57,7 +57,7 @@ class ServiceRegistrationTest extends TwoProcesses {
     var registration = registry.register("orders", "a", "up");
 
     assertThatThrownBy(() -> registration.awaitRegistered(ofSeconds(15)))
-        .hasMessageContaining("not registered within PT15S: ");
+        .hasMessageContaining("not registered within 15 s: ");
     assertThat(registration.status().state()).isEqualTo(State.PENDING);
     assertThat(registration.status().failure()).isPresent();
 
@@ -218,7 +218,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   @Test
   void aNegativeGraceIsRefused() {
     assertThatThrownBy(() -> registry.withGrace(ofSeconds(-1)))
-        .hasMessage("grace must not be negative, was PT-1S");
+        .hasMessage("grace must not be negative, but was -1 s");
   }
 
   @ParameterizedTest

@@ -105,7 +105,7 @@ class TryAcquireTest extends TwoProcesses {
   @Test
   void aNegativeWaitIsRefused() {
     assertThatThrownBy(() -> lock.tryAcquire(ofSeconds(-1)))
-        .hasMessage("wait must be between PT0S and PT8760H, was PT-1S");
+        .hasMessage("wait must be between 0 s and 365 days, but was -1 s");
   }
 
   private void assertTimesOut(Duration after, ThrowingCallable attempt) {

@@ -160,7 +160,7 @@ class LeaseClientTest {
     assertThat(failure.code()).isEqualTo(Code.PERMISSION_DENIED);
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
     assertThat(failure)
-        .hasMessageStartingWith("lease grant: was granted, but its TTL is unknown")
+        .hasMessageStartingWith("lease grant: the lease was granted, but its TTL is unknown")
         .hasCauseInstanceOf(EtcdException.class);
   }
 
@@ -209,7 +209,8 @@ class LeaseClientTest {
         (request, call) -> call.reply(grant(request).toBuilder().setID(1).build()));
 
     assertThatThrownBy(() -> leases.grant(TTL, LEASE))
-        .hasMessageContaining("asked for lease 7 and got 1 for 9 s")
+        .hasMessageContaining(
+            "requested lease 7, but the server returned lease 1 with a TTL of 9 s")
         .extracting(failure -> ((EtcdException) failure).code())
         .isEqualTo(Code.MALFORMED_RESPONSE);
   }
@@ -306,7 +307,7 @@ class LeaseClientTest {
         .hasMessage("ttl must be between PT1S and PT2500000H, was PT2500000H0.000000001S");
     assertThatThrownBy(() -> leases.async().revoke(LeaseId.NONE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("id must name a lease, was LeaseId.NONE");
+        .hasMessage("id must not be LeaseId.NONE");
     assertThatThrownBy(() -> leases.keep(LeaseId.NONE)).hasMessageContaining("NONE");
     assertThatThrownBy(() -> leases.keepAliveOnce(LeaseId.NONE)).hasMessageContaining("NONE");
     assertThat(server.calls()).isEmpty();

@@ -340,8 +340,8 @@ class RenewedLeaseTest {
     assertThatThrownBy(() -> lease.onNearExpiry(ofSeconds(5), () -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "before must be between PT0S and a third of the time to live, PT4S, for the lease is"
-                + " renewed until then; was PT5S");
+            "'before' must be between 0 s and a third of the TTL (4 s), but was 5 s; a larger"
+                + " value could trigger the listener while renewals are still on time");
   }
 
   @Test

@@ -281,7 +281,7 @@ class SelfHealingLeaseTest {
     assertThat(lease.keys()).isEmpty();
     assertThatThrownBy(() -> lease.bind(Bytes.EMPTY, VALUE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a key must have at least one byte, was empty");
+        .hasMessage("key must not be empty");
   }
 
   @Test
@@ -307,7 +307,8 @@ class SelfHealingLeaseTest {
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
     assertThat(failure)
-        .hasMessageStartingWith("lease bind: not put within PT0.5S: the lease is lost");
+        .hasMessageStartingWith(
+            "lease bind: the key could not be written within 500 ms, because the lease is lost");
     assertThat(lease.keys()).isEmpty();
     await().until(() -> lease.status().reason().isPresent());
     assertThat(lease.status().remaining()).isZero();

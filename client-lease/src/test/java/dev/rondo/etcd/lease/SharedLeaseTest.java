@@ -47,7 +47,8 @@ class SharedLeaseTest {
     assertThat(other.whenLost()).isCompletedWithValue(loss);
     assertThatThrownBy(other::share)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("lease " + LEASE + " cannot be shared: it is LOST");
+        .hasMessage(
+            "lease " + LEASE + " cannot be shared: it is LOST; get a new lease with keep(ttl)");
     other.close();
     lease.close();
     assertThat(given.revoked).isEmpty();

@@ -72,7 +72,7 @@ class SrvClusterIdTest {
           .untilAsserted(
               () ->
                   assertThat(connection.outageReason().orElse(""))
-                      .contains("allowNewCluster lets DNS choose another cluster"));
+                      .contains("allowNewCluster(true) to let DNS choose another cluster"));
 
       assertThat(events).noneMatch(ClusterChanged.class::isInstance);
     }

@@ -19,9 +19,10 @@ class FailureReasonTest {
   void leavesOutThePipelineAndKeepsWhatFollowsIt() {
     Status status =
         Status.UNAVAILABLE.withDescription(
-            "ssl exception\nChannel Pipeline: [SslHandler#0, TailContext#0]; we showed no certificate");
+            "ssl exception\nChannel Pipeline: [SslHandler#0, TailContext#0]; the client presented no certificate");
 
-    assertThat(FailureReason.of(status)).isEqualTo("ssl exception; we showed no certificate");
+    assertThat(FailureReason.of(status))
+        .isEqualTo("ssl exception; the client presented no certificate");
   }
 
   @Test

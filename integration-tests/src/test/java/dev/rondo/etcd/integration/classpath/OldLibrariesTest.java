@@ -79,7 +79,7 @@ class OldLibrariesTest {
 
     assertThat(output)
         .contains("protobuf 3.19.6 is too old (protobuf-java-3.19.6.jar)")
-        .contains("remove the versions that the build gives these libraries")
+        .contains("remove any explicit versions of these libraries from your build")
         .doesNotContain("gRPC ", "Netty ", "Guava");
   }
 

@@ -108,7 +108,7 @@ class NewClusterIdTest {
       EndpointStatus first = client.connection().endpoints().get(0);
       await().until(() -> mismatch(client.connection().endpoints().get(0)).isPresent());
       assertThat(mismatch(client.connection().endpoints().get(0)).orElseThrow().reason())
-          .contains("it is accepted once all endpoints report it; still missing:")
+          .contains("switches once all endpoints report the new cluster ID; still missing:")
           .contains(missing.endpoint());
       await()
           .untilAsserted(
@@ -223,7 +223,7 @@ class NewClusterIdTest {
       requireFollowed(client, cache);
       await().until(() -> mismatch(careful.connection().endpoints().get(0)).isPresent());
       assertThat(mismatch(careful.connection().endpoints().get(0)).orElseThrow().reason())
-          .contains("allowNewCluster lets a single endpoint change its cluster");
+          .contains("set allowNewCluster(true) if one member should be enough");
     }
   }
 }

@@ -122,7 +122,7 @@ class OtherClusterTest {
           .contains(
               "a member of cluster "
                   + Long.toHexString(clusterId(odd))
-                  + " answers there, which is not the cluster of the other endpoints");
+                  + " answers there, but the other endpoints lead to a different cluster");
       assertThat(served(client)).containsExactly(clusterId(member));
       Endpoint endpoint = Endpoint.parse(odd.endpoint());
       assertThatThrownBy(() -> client.maintenance().status(endpoint))
@@ -235,7 +235,7 @@ class OtherClusterTest {
     try (Etcd client = connect(member, odd)) {
       var hasty = client.kv().with(call -> call.waitForReady(false));
       assertThatThrownBy(() -> hasty.put("key", "value"))
-          .hasMessageContaining("remove the endpoints of the wrong one");
+          .hasMessageContaining("remove the endpoints of the wrong cluster");
 
       client.connection().replaceEndpoints(List.of(odd.endpoint()));
 

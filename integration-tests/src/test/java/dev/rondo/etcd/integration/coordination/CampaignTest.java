@@ -149,7 +149,7 @@ class CampaignTest {
     assertThat(campaign.closeWithin(PATIENCE)).isTrue();
     assertThat(queue()).isEmpty();
     assertThat(log.text())
-        .containsOnlyOnce("was asked to end PT5S ago, and still runs. Nobody else can lead");
+        .containsOnlyOnce("was asked to end 5 s ago, but is still running. Nobody else can lead");
   }
 
   /** So does a task that ends its worker, if that is the thread which closes the campaign. */
@@ -188,7 +188,7 @@ class CampaignTest {
 
     etcd.close();
 
-    await().until(() -> log.text().contains("still runs. It no longer leads"));
+    await().until(() -> log.text().contains("still running. This process is no longer the leader"));
     assertThatThrownBy(terms.get(0)::kv).hasMessageContaining("no longer held");
     end.complete(null);
   }
@@ -214,7 +214,7 @@ class CampaignTest {
       leader.interrupt();
 
       await().until(() -> log.text().contains("ServerSocket.accept"));
-      assertThat(log.text()).containsOnlyOnce("still runs. Nobody else can lead");
+      assertThat(log.text()).containsOnlyOnce("still running. Nobody else can lead");
       assertThat(terms.get(0).confirm()).isTrue();
     }
     await().until(() -> queue().isEmpty());
@@ -236,7 +236,9 @@ class CampaignTest {
 
     campaign.close();
 
-    assertThat(log.text()).contains("not flushed").doesNotContain("loss", "stands again");
+    assertThat(log.text())
+        .contains("not flushed")
+        .doesNotContain("loss", "leadership was lost", "campaigns again");
   }
 
   private void ignoreInterrupts(Leadership leadership, CompletableFuture<Void> end) {
@@ -335,7 +337,7 @@ class CampaignTest {
                 .with(call -> call.waitForReady(false))
                 .election(name)
                 .startCampaign("me", this::leadUntilInterrupted)) {
-      await().until(() -> log.text().contains("the campaign has failed"));
+      await().until(() -> log.text().contains("an attempt to become the leader has failed"));
       network.accept();
       awaitTerms(1);
 
@@ -387,7 +389,7 @@ class CampaignTest {
     assertThat(campaign.isRunning()).isFalse();
     assertThat(queue()).isEmpty();
     assertThat(log.text())
-        .contains("no longer stands for the election", ": its thread was interrupted");
+        .contains("no longer a candidate in election", ": the campaign's thread was interrupted");
   }
 
   @Test
@@ -401,7 +403,8 @@ class CampaignTest {
     session.close();
 
     await().until(() -> !campaign.isRunning());
-    assertThat(log.text()).contains("no longer stands for the election", ": its session has ended");
+    assertThat(log.text())
+        .contains("no longer a candidate in election", ": the campaign's session has ended");
   }
 
   @Test

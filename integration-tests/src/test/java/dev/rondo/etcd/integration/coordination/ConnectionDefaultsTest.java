@@ -175,7 +175,7 @@ class ConnectionDefaultsTest {
       CompletableFuture<HeldLock> held = etcd.coordination().lock(name).acquireAsync(PATIENCE);
 
       assertThatThrownBy(() -> etcd.coordination().lock(name).acquire(Duration.ofMillis(500)))
-          .hasMessageStartingWith("lock: not acquired within PT0.5S");
+          .hasMessageStartingWith("lock: not acquired within 500 ms");
       proxy.accept();
 
       assertThat(held).succeedsWithin(PATIENCE);

@@ -61,7 +61,7 @@ class ExitingLeaderTest {
       throws IOException, InterruptedException {
     String output = run(LeaderKind.CAMPAIGN_INTERRUPTED_EARLIER);
 
-    assertThat(output).containsSubsequence("This process resigns", LOSS, STANDBY);
+    assertThat(output).containsSubsequence("so this process resigns", LOSS, STANDBY);
     Matcher delay = Pattern.compile(LOSS + " after (\\S+)").matcher(output);
     assertThat(delay.find()).isTrue();
     assertThat(Duration.parse(delay.group(1))).isGreaterThanOrEqualTo(SHORT_TTL);

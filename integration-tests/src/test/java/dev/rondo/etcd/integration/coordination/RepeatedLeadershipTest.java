@@ -83,7 +83,7 @@ class RepeatedLeadershipTest {
     assertThat(terms).extracting(Leadership::token).hasSize(2).doesNotHaveDuplicates();
     assertThat(election.leader()).isEmpty();
     assertThat(log.text())
-        .contains("WARN", "stands again", OutcomeUnknownException.class.getName())
+        .contains("WARN", "campaigns again", OutcomeUnknownException.class.getName())
         .doesNotContain("\tat ");
   }
 
@@ -111,7 +111,7 @@ class RepeatedLeadershipTest {
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.FUTURE_REVISION));
 
     assertThat(election.leader()).isEmpty();
-    assertThat(log.text()).contains("WARN", "no longer stands", "future revision");
+    assertThat(log.text()).contains("WARN", "no longer a candidate", "future revision");
   }
 
   @Test
@@ -127,7 +127,7 @@ class RepeatedLeadershipTest {
                     }))
         .isSameAs(own);
 
-    assertThat(log.text()).contains("no longer stands", "of the task");
+    assertThat(log.text()).contains("no longer a candidate", "of the task");
   }
 
   @Test
@@ -143,7 +143,7 @@ class RepeatedLeadershipTest {
         });
 
     assertThat(terms).hasSize(2);
-    assertThat(log.text()).contains("stands again", "of the task", "\tat ");
+    assertThat(log.text()).contains("campaigns again", "of the task", "\tat ");
   }
 
   @Test

@@ -63,8 +63,10 @@ class ServiceRegistryTest {
       directory.awaitLoaded(WAIT);
       assertThat(log.text())
           .containsOnlyOnce(
-              "registration was refused, and keeps trying; it needs the permission readwrite")
-          .containsOnlyOnce("the cache of " + orders + " was refused, and keeps trying");
+              "registration has failed, and the client keeps retrying;"
+                  + " the user needs the readwrite permission")
+          .containsOnlyOnce(
+              "the cache of " + orders + " cannot read or watch its range, and keeps trying");
 
       root.auth().revokePermission("a", orders);
       guarded.cluster.member(0).kill(); // etcd checks the permission only when a watch is created

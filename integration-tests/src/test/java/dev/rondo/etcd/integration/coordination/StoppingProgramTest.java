@@ -95,7 +95,8 @@ class StoppingProgramTest {
     String output = JavaProgram.run(JavaProgram.arguments(WaitingHook.class, arguments)).output();
 
     assertThat(output)
-        .containsSubsequence("the hook has written", "This process resigns", "the standby leads");
+        .containsSubsequence(
+            "the hook has written", "so this process resigns", "the standby leads");
   }
 
   /** Its hook still uses the leadership, and then waits until somebody else can lead. */

@@ -69,9 +69,9 @@ class TimeToLiveTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PT-0.001S, 'margin must be at least PT0S, was PT-0.001S'",
-    "PT10.001S, 'margin must be at most a third of the time to live, PT10S, was PT10.001S'",
-    "PT1H, 'margin must be at most a third of the time to live, PT10S, was PT1H'"
+    "PT-0.001S, 'margin must not be negative, but was -1 ms'",
+    "PT10.001S, 'margin must be at most 10 s, a third of the granted TTL, but was 10.001 s'",
+    "PT1H, 'margin must be at most 10 s, a third of the granted TTL, but was 1 h'"
   })
   void aRefusedMarginLeavesNoLease(Duration margin, String message) {
     List<LeaseId> before = etcd.leases().list();

@@ -100,7 +100,8 @@ class TlsSettingsTest {
 
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), key))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(key + " must hold a key of the certificate's kind (EC), but does not")
+        .hasMessage(
+            "the key in " + key + " is damaged or does not match the certificate's key type (EC)")
         .hasNoCause();
   }
 
@@ -110,7 +111,8 @@ class TlsSettingsTest {
 
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), key))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(key + " must hold a key of the certificate's kind (EC), but does not")
+        .hasMessage(
+            "the key in " + key + " is damaged or does not match the certificate's key type (EC)")
         .hasNoCause();
   }
 

@@ -333,7 +333,7 @@ class TlsTest {
     assertRefused(
         certificates.expiredClient(),
         "BAD_CERTIFICATE|CERTIFICATE_EXPIRED",
-        "our certificate CN=expired was valid until 20");
+        "the client certificate CN=expired was valid until 20");
   }
 
   @Test
@@ -342,7 +342,7 @@ class TlsTest {
     assertRefused(
         certificates.futureClient(),
         "BAD_CERTIFICATE|CERTIFICATE_EXPIRED",
-        "our certificate CN=future is not valid before 20");
+        "the client certificate CN=future is not valid before 20");
   }
 
   @Test
@@ -352,7 +352,7 @@ class TlsTest {
       assertRefused(
           others.client("foreign"),
           "BAD_CERTIFICATE|UNKNOWN_CA|INTERNAL_ERROR",
-          "our certificate CN=foreign was issued by CN=Test CA");
+          "the client certificate CN=foreign was issued by CN=Test CA");
     }
   }
 

@@ -146,7 +146,7 @@ class KvWriteTest {
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure)
         .hasMessage(
-            "put: etcdserver: requested lease not found. It has expired or was revoked;"
+            "put: etcdserver: requested lease not found. The lease has expired or was revoked;"
                 + " keep(ttl) renews a lease, grant(ttl) does not [endpoint "
                 + etcd.cluster().endpoints().get(0)
                 + ", attempts 1]");

@@ -141,7 +141,7 @@ class QuietFleetTest {
       await().until(() -> watch.state() == WatchState.STALE);
 
       assertThat(log.text())
-          .containsOnlyOnce("heartbeats need a login")
+          .containsOnlyOnce("cannot authenticate for watch heartbeats")
           .containsOnlyOnce("watches and caches may be out of date");
 
       root.auth().changePassword(ALICE, ALICE_PASSWORD.toCharArray());

@@ -26,8 +26,8 @@ class LogWarningsPageTest {
           entry(
               "AlarmMonitor.java: \"etcd has raised {}. {}\"",
               List.of("the NOSPACE alarm for …", "the CORRUPT alarm for …")),
-          entry("Campaign.java: Election.TASK_FAILED", List.of("has resigned and stands again")),
-          entry("Campaign.java: Election.CAMPAIGN_FAILED", List.of("the campaign has failed")),
+          entry("Campaign.java: Election.TASK_FAILED", List.of("resigns and campaigns again")),
+          entry("Campaign.java: Election.CAMPAIGN_FAILED", List.of("attempt to become the leader")),
           entry("HiddenProperties.java: warning(name, source, winner)", List.of("overrides it")),
           entry(
               "JetcdConflict.java: copy.advice()",

@@ -151,7 +151,7 @@ class MistakesTest {
             "no client certificate",
             at(https).tls(trusting().build()),
             this::put,
-            "we showed no certificate",
+            "the client presented no certificate",
             EARLY + https,
             "identity(...)"),
         mistake(

@@ -126,7 +126,7 @@ class MembersBehindANameTest {
         IntStream.range(0, 10).forEach(i -> etcd.kv().put("key", "value"));
 
         assertThat(log.text())
-            .containsOnlyOnce("not the cluster of the members that are connected");
+            .containsOnlyOnce("the client is connected to belong to a different cluster");
         assertThat(members(etcd)).hasSize(2);
         assertThat(check.kv().get("key")).isEmpty();
       }

@@ -443,7 +443,7 @@ class GuideTest {
 
     assertThat(shown)
         .hasSameSizeAs(endpoints)
-        .anyMatch(line -> line.toString().endsWith(" is HEALTHY: nothing speaks against it"));
+        .anyMatch(line -> line.toString().endsWith(" is HEALTHY: no problem detected"));
   }
 
   @Test

@@ -173,7 +173,7 @@ class BlockedCodecTest {
           .untilAsserted(
               () ->
                   assertThat(log.text())
-                      .containsPattern("WARN .*the codec for .*later/.* within PT0.2S")
+                      .containsPattern("WARN .*the codec for .*later/.* within 200 ms")
                       .contains("BlockedCodecTest.awaitSchema"));
       unblock();
       await().ignoreExceptions().until(() -> cache.get("1"), Optional.of(PAID)::equals);
@@ -201,7 +201,7 @@ class BlockedCodecTest {
             () ->
                 assertThatThrownBy(call)
                     .hasMessageContainingAll(
-                        "within PT0.2S",
+                        "within 200 ms",
                         "the codec has not returned",
                         "BlockedCodecTest.awaitSchema"));
   }

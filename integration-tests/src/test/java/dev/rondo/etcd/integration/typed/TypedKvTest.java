@@ -268,7 +268,7 @@ class TypedKvTest {
               System.gc();
               assertThat(values).extracting(WeakReference::get).containsOnlyNulls();
             });
-    assertThatThrownBy(() -> closed.get("a")).hasMessageContaining("it was closed");
+    assertThatThrownBy(() -> closed.get("a")).hasMessageContaining("the cache has been closed");
     assertThat(closed.untyped().endException()).isEmpty();
     assertThatThrownBy(ended::values)
         .hasMessage(ended.untyped().endException().orElseThrow().getMessage());

@@ -109,7 +109,8 @@ class FailingListenerTest {
       Revision both =
           kv.txn(Txn.of(Op.put("n/bad", "x"), Op.put("n/good", "1"))).header().revision();
 
-      await().until(() -> !handled.isEmpty() && log.text().contains("forEachChange goes on"));
+      await()
+          .until(() -> !handled.isEmpty() && log.text().contains("use forEachChange to continue"));
       assertThat(handled).containsExactly(1L);
       assertThat(log.text()).contains("revisions %s to %s".formatted(both, both), "its 2 changes");
     }

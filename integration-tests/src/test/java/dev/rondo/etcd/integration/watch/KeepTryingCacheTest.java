@@ -128,7 +128,7 @@ class KeepTryingCacheTest {
 
       cache.awaitRevision(Revision.NONE);
       assertThat(cache.values()).containsExactly(entry("key", "value"));
-      assertThat(log.text()).containsOnlyOnce("was refused, and keeps trying");
+      assertThat(log.text()).containsOnlyOnce("cannot read or watch its range, and keeps trying");
     }
   }
 

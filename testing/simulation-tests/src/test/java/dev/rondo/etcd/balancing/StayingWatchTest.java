@@ -51,7 +51,7 @@ class StayingWatchTest {
   @CsvSource({
     "FROZEN, NOT_CONNECTED, no response",
     "ISOLATED, ISOLATED, 'it sees no leader, while another member has a quorum'",
-    "TWO_SECONDS_BEHIND, BEHIND, it lets reads wait that others answer"
+    "TWO_SECONDS_BEHIND, BEHIND, reads are overdue at this member but not at others"
   })
   void theStatusNamesTheVerdictAndItsReasonUntilTheMemberRecovers(
       FollowerFault fault, MemberVerdict verdict, String reason) {

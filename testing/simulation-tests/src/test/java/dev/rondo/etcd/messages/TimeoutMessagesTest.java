@@ -68,8 +68,8 @@ class TimeoutMessagesTest {
             failure ->
                 assertThat(failure.getMessage())
                     .startsWith(name + ": ")
-                    .contains("PT5S")
-                    .doesNotContainPattern("PT[0-4]"));
+                    .contains(" 5 s")
+                    .doesNotContainPattern("\\b[0-4](\\.\\d+)? s\\b|\\d ms\\b|PT\\d"));
   }
 
   private static Optional<EtcdException> failure(Consumer<Etcd> operation, Duration untilFreeze) {

@@ -142,7 +142,7 @@ class CacheOverConnectionTest {
         catchThrowableOfType(EtcdException.class, () -> hasty.cache(KeyRange.all()));
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageContaining("the cache was not loaded and watched within PT0.3S");
+    assertThat(failure).hasMessageContaining("the cache was not loaded and watched within 300 ms");
     assertThat(failure.getCause()).isInstanceOf(EtcdException.class);
     assertThat(Arrays.toString(failure.getStackTrace())).contains("saysWhyItCannotBeLoadedInTime");
   }

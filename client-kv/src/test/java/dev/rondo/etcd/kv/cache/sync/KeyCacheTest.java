@@ -528,7 +528,7 @@ class KeyCacheTest {
 
     EtcdException failure = WatchFixture.exception(reached);
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageContaining("revision 99 was not reached within PT10S");
+    assertThat(failure).hasMessageContaining("revision 99 was not reached within 10 s");
     int reads = server.reads.size();
     given.advance(ofSeconds(10));
     assertThat(server.reads).as("nobody waits").hasSize(reads);
@@ -559,7 +559,7 @@ class KeyCacheTest {
     assertThat(failure.end())
         .isInstanceOfSatisfying(
             CacheEnd.Exceeded.class, end -> assertThat(end.keys()).isEqualTo(300));
-    assertThat(failure).hasMessageContaining("it may hold 299 keys");
+    assertThat(failure).hasMessageContaining("the cache is limited to 299 keys");
     assertThat(server.reads).hasSize(1);
     assertThat(server.fakeWatchStreams).isEmpty();
     assertThat(given.time.waiting()).isZero();
@@ -618,7 +618,7 @@ class KeyCacheTest {
 
     EtcdException failure = WatchFixture.exception(cache);
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageContaining("the cache was not loaded and watched within PT10S");
+    assertThat(failure).hasMessageContaining("the cache was not loaded and watched within 10 s");
     assertThat(failure.getCause()).hasMessageContaining("broken");
     assertThat(given.time.waiting()).isZero();
   }
@@ -695,7 +695,7 @@ class KeyCacheTest {
     assertThatThrownBy(cache::snapshot)
         .isInstanceOfSatisfying(
             EtcdException.class, thrown -> assertThat(thrown.code()).isEqualTo(Code.CLOSED))
-        .hasMessageContaining("it was closed");
+        .hasMessageContaining("the cache has been closed");
     assertThat(WatchFixture.exception(waiting).code()).isEqualTo(Code.CLOSED);
     assertThat(heard.changes()).isEmpty();
     assertThat(heard.ends).isEmpty();
@@ -744,9 +744,9 @@ class KeyCacheTest {
   @Test
   void refusesBadLimits() {
     assertThatThrownBy(() -> start(options -> options.maxKeys(0)))
-        .hasMessage("maxKeys must be at least 1, was 0");
+        .hasMessage("maxKeys must be at least 1, but was 0");
     assertThatThrownBy(() -> start(options -> options.maxBytes(-1)))
-        .hasMessage("maxBytes must be at least 1, was -1");
+        .hasMessage("maxBytes must be at least 1, but was -1");
   }
 
   @Test

@@ -283,7 +283,7 @@ class WatchManagerTest {
 
     var failure = WatchFixture.exception(watch);
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageContaining("not created within PT3S");
+    assertThat(failure).hasMessageContaining("not created within 3 s");
     assertThat(failure.getCause()).hasMessageContaining("broken");
     assertThat(server.open()).isEmpty();
     given.advance(ofMinutes(1));

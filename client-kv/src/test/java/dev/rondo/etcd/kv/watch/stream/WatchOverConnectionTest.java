@@ -265,7 +265,7 @@ class WatchOverConnectionTest {
         catchThrowableOfType(EtcdException.class, () -> hasty.watch(KeyRange.all(), batch -> {}));
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageContaining("not created within PT0.1S");
+    assertThat(failure).hasMessageContaining("not created within 100 ms");
     await().until(() -> given.open() == 0);
   }
 

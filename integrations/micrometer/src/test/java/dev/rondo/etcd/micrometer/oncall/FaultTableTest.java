@@ -37,7 +37,7 @@ class FaultTableTest {
     SLOW("ID.* is SLOW: it answers reads", "RondoEndpointSlow.*ID"),
     HUNG_DISK("ID.* is .*disk", "RondoMemberUnsound.*ID"),
     WRONG_CERTIFICATE("ID.* is NOT_CONNECTED: .*No subject alternative", NOT_CONNECTED),
-    LOST_QUORUM("is NO_QUORUM: .*No other member is sound", "RondoCallsFail"),
+    LOST_QUORUM("is NO_QUORUM: .*No other member is healthy", "RondoCallsFail"),
     FULL_STORE("database space exceeded", "RondoNeedsOperator.*NO_SPACE"),
     WRONG_PASSWORD("invalid user ID or password", "RondoAccessDenied.*AUTH_FAILED"),
     PAUSED_CLIENT("this process has not run for at least", "RondoProcessPaused");

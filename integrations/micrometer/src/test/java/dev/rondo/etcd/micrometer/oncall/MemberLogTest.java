@@ -177,7 +177,7 @@ class MemberLogTest {
         .hasSize(10)
         .last()
         .asString()
-        .containsPattern("Faults since its last line, \\d+ s ago: 20");
+        .containsPattern("Faults since it was last logged \\d+ s ago: 20");
 
     restart(follower, ofMinutes(1), ofMinutes(1));
 
@@ -350,7 +350,7 @@ class MemberLogTest {
         .hasSize(2)
         .last()
         .asString()
-        .contains(follower.endpoint() + " is no longer looked for");
+        .contains(follower.endpoint() + " is no longer monitored");
   }
 
   @Test

@@ -181,7 +181,9 @@ class EtcdLeaderInitiatorTest {
         store.start(new EtcdLeaderInitiator(impatient, new RecordingCandidate("a", calls)));
     initiator.stop();
     initiator.start();
-    await().untilAsserted(() -> assertThat(log).contains("the campaign has failed"));
+    await()
+        .untilAsserted(
+            () -> assertThat(log).contains("an attempt to become the leader has failed"));
 
     network.accept();
 
@@ -251,7 +253,9 @@ class EtcdLeaderInitiatorTest {
     awaitCalls("a granted", "a revoked", "a granted");
     assertThat(log)
         .contains(
-            "Candidate.onRevoked has thrown", "no longer held", "stands again: its key was deleted")
+            "Candidate.onRevoked has thrown",
+            "no longer held",
+            "campaigns again: its key was deleted")
         .doesNotContain("\tat ");
   }
 
