@@ -51,7 +51,7 @@ final class ClusterEventLog {
 
   /** Notes what a member knows of the leader, and whether that begins or ends its leadership. */
   void noteLeadership(String member, Supplier<KnownLeader> current) {
-    note(member, "knows " + current.get());
+    note(member, "updated its view of the leader: " + current.get());
     synchronized (this) {
       boolean isLeader = current.get().leads(); // under the lock, so that the latest state wins
       if (leads.replace(member, !isLeader, isLeader)) {

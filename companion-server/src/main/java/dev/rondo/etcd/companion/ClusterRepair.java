@@ -28,7 +28,7 @@ final class ClusterRepair {
         member.restart();
       }
     }
-    cluster.await("member list", DEFAULT_TIMEOUT, this::killRemoved);
+    cluster.await("the member list", DEFAULT_TIMEOUT, this::killRemoved);
     cluster.awaitReady(DEFAULT_TIMEOUT);
   }
 

@@ -12,6 +12,7 @@ import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.companion.recording.CallRecorder;
 import dev.rondo.etcd.companion.rpc.MemberServer;
+import dev.rondo.etcd.companion.text.UnitText;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
@@ -205,11 +206,13 @@ public final class CompanionCluster implements AutoCloseable {
     var name = options.nameOr(listed.getName());
     var tls = settings.tls();
     if (tls == null && options.identity() != null) {
-      throw new IllegalStateException(name + " has a certificate, but the cluster has no TLS");
+      throw new IllegalStateException(
+          name + " has a certificate, but the cluster has no TLS; call tls() on the builder");
     }
     var urls = options.listenUrls(tls != null);
     if (tls == null && urls.stream().anyMatch(ListenUrl::hasTls)) {
-      throw new IllegalStateException(name + " has an https URL, but the cluster has no TLS");
+      throw new IllegalStateException(
+          name + " has an https URL, but the cluster has no TLS; call tls() on the builder");
     }
     var server =
         new MemberServer(
@@ -262,7 +265,7 @@ public final class CompanionCluster implements AutoCloseable {
    * @throws IllegalStateException if that takes longer than {@code atMost}
    */
   public void awaitReady(Duration atMost) {
-    await("cluster that is ready", atMost, this::isReady);
+    await("the cluster to become ready", atMost, this::isReady);
   }
 
   private boolean isReady() {
@@ -290,7 +293,10 @@ public final class CompanionCluster implements AutoCloseable {
    */
   public CompanionMember leader() {
     return currentLeader()
-        .orElseThrow(() -> new IllegalStateException("the cluster has no leader at this moment"));
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the cluster has no leader at this moment; use awaitLeader() to wait"));
   }
 
   /** A disconnected leader may not have noticed its successor yet, so the highest term wins. */
@@ -307,7 +313,7 @@ public final class CompanionCluster implements AutoCloseable {
    * @throws IllegalStateException if there is none within that time
    */
   public CompanionMember awaitLeader() {
-    await("leader", DEFAULT_TIMEOUT, () -> currentLeader().isPresent());
+    await("a leader", DEFAULT_TIMEOUT, () -> currentLeader().isPresent());
     return leader();
   }
 
@@ -320,12 +326,12 @@ public final class CompanionCluster implements AutoCloseable {
   public void moveLeader(int number) {
     var target = member(number);
     target.running();
-    eventLog.note(target.name(), "is to lead");
+    eventLog.note(target.name(), "was asked to become the leader");
     if (!target.isLeader()) {
       var request = MoveLeaderRequest.newBuilder().setTargetID(target.id()).build();
       get("move the leadership to " + target, leader().running().engine().moveLeader(request));
     }
-    await("leadership of " + target, DEFAULT_TIMEOUT, target::isLeader);
+    await(target + " to become the leader", DEFAULT_TIMEOUT, target::isLeader);
   }
 
   /** Returns the link from one member to another, both numbered from 0. */
@@ -336,7 +342,8 @@ public final class CompanionCluster implements AutoCloseable {
   /** Returns the link from one member to another. */
   public CompanionLink link(CompanionMember from, CompanionMember to) {
     if (from == to) {
-      throw new IllegalArgumentException(from + " has no link to itself");
+      throw new IllegalArgumentException(
+          from + " has no link to itself; pass two different members");
     }
     return new MemberLink(resources.faults(), eventLog, from, to);
   }
@@ -345,7 +352,7 @@ public final class CompanionCluster implements AutoCloseable {
   public CompanionMember addMember() {
     var added = add(false);
     await(
-        added + " as a voter",
+        added + " to become a voting member",
         DEFAULT_TIMEOUT,
         () -> added.follows(leader().id()) && !added.isLearner());
     return added;
@@ -357,14 +364,14 @@ public final class CompanionCluster implements AutoCloseable {
    */
   public CompanionMember addLearner() {
     var added = add(true);
-    await(added + " as a learner", DEFAULT_TIMEOUT, () -> added.follows(leader().id()));
+    await(added + " to join as a learner", DEFAULT_TIMEOUT, () -> added.follows(leader().id()));
     return added;
   }
 
   private CompanionMember add(boolean isLearner) {
     var peerUrl = new CompanionMemberOptions().peerUrl(nextNumber());
     var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(isLearner);
-    await("member to be added", DEFAULT_TIMEOUT, () -> isAdded(request.build()));
+    await("the cluster to accept a new member", DEFAULT_TIMEOUT, () -> isAdded(request.build()));
     return join(peerUrl, options -> {});
   }
 
@@ -414,9 +421,12 @@ public final class CompanionCluster implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "no member has the peer URL " + peerUrl + ": add it first"));
+                        "no member has the peer URL "
+                            + peerUrl
+                            + "; add the member with an etcd client before you call join()"));
     if (members.stream().anyMatch(member -> member.id() == own.getID())) {
-      throw new IllegalStateException("the member of " + peerUrl + " was started already");
+      throw new IllegalStateException(
+          "the member with the peer URL " + peerUrl + " has already been started");
     }
     int number = nextNumber();
     var listed =
@@ -435,7 +445,7 @@ public final class CompanionCluster implements AutoCloseable {
    * Watches that are running go on.
    */
   public void forgetTokens() {
-    eventLog.note("cluster", "forgot all tokens");
+    eventLog.note("cluster", "invalidated all authentication tokens");
     var engines = members.stream().flatMap(member -> member.engine().stream()).toList();
     long index = engines.stream().mapToLong(Engine::committedIndex).max().orElse(0);
     memberFactory.forgetTokens(index);
@@ -503,7 +513,9 @@ public final class CompanionCluster implements AutoCloseable {
         .ifPresent(
             heir -> {
               var request = MoveLeaderRequest.newBuilder().setTargetID(heir.id()).build();
-              get("hand over to " + heir, leader.running().engine().moveLeader(request));
+              get(
+                  "transfer the leadership to " + heir,
+                  leader.running().engine().moveLeader(request));
             });
   }
 
@@ -522,7 +534,9 @@ public final class CompanionCluster implements AutoCloseable {
       failures.check();
       if (System.nanoTime() - end > 0) {
         var standing = members.stream().map(CompanionMember::describeState).toList();
-        throw new IllegalStateException("no " + what + " within " + atMost + ": " + standing);
+        throw new IllegalStateException(
+            "timed out after %s while waiting for %s; member states: %s"
+                .formatted(UnitText.duration(atMost), what, standing));
       }
       try {
         TimeUnit.MILLISECONDS.sleep(5);

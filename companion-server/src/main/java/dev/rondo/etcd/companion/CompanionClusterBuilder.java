@@ -8,6 +8,7 @@ import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.data.LocalDisk;
 import dev.rondo.etcd.companion.engine.EngineSettings;
 import dev.rondo.etcd.companion.engine.RequestLimits;
+import dev.rondo.etcd.companion.text.UnitText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class CompanionClusterBuilder {
   public CompanionClusterBuilder members(int members) {
     if (members < 1 || members > MOST_MEMBERS) {
       throw new IllegalArgumentException(
-          "members must be 1 to " + MOST_MEMBERS + ", was " + members);
+          "members must be 1 to " + MOST_MEMBERS + ", but was " + members);
     }
     this.members = members;
     return this;
@@ -99,7 +100,7 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder quota(long bytes) {
     if (bytes <= 0) {
-      throw new IllegalArgumentException("quota must be positive, was " + bytes);
+      throw new IllegalArgumentException("quota must be positive, but was " + bytes);
     }
     this.quota = OptionalLong.of(bytes);
     return this;
@@ -123,7 +124,7 @@ public final class CompanionClusterBuilder {
   public CompanionClusterBuilder maxRequestBytes(int bytes) {
     if (bytes < 1 || bytes > RequestLimits.MAX_BYTES) {
       throw new IllegalArgumentException(
-          "maxRequestBytes must be 1 to " + RequestLimits.MAX_BYTES + ", was " + bytes);
+          "maxRequestBytes must be 1 to " + RequestLimits.MAX_BYTES + ", but was " + bytes);
     }
     this.limits = new RequestLimits(bytes, limits.txnOps());
     return this;
@@ -137,7 +138,7 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder maxTxnOps(int operations) {
     if (operations < 1) {
-      throw new IllegalArgumentException("maxTxnOps must be at least 1, was " + operations);
+      throw new IllegalArgumentException("maxTxnOps must be at least 1, but was " + operations);
     }
     this.limits = new RequestLimits(limits.bytes(), operations);
     return this;
@@ -219,7 +220,8 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder restartElectionTicks(int ticks) {
     if (ticks < 1) {
-      throw new IllegalArgumentException("restartElectionTicks must be at least 1, was " + ticks);
+      throw new IllegalArgumentException(
+          "restartElectionTicks must be at least 1, but was " + ticks);
     }
     this.restartElectionTicks = ticks;
     return this;
@@ -244,7 +246,7 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder snapshotEntries(int entries) {
     if (entries < 1) {
-      throw new IllegalArgumentException("snapshotEntries must be at least 1, was " + entries);
+      throw new IllegalArgumentException("snapshotEntries must be at least 1, but was " + entries);
     }
     this.snapshotEntries = entries;
     return this;
@@ -283,7 +285,7 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder autoCompactKeeping(long revisions) {
     if (revisions < 1) {
-      throw new IllegalArgumentException("revisions must be at least 1, was " + revisions);
+      throw new IllegalArgumentException("revisions must be at least 1, but was " + revisions);
     }
     this.autoCompaction = AutoCompaction.keeping(revisions);
     return this;
@@ -349,7 +351,8 @@ public final class CompanionClusterBuilder {
 
   private static Duration positive(String name, Duration value) {
     if (value.isZero() || value.isNegative()) {
-      throw new IllegalArgumentException(name + " must be positive, was " + value);
+      throw new IllegalArgumentException(
+          name + " must be positive, but was " + UnitText.duration(value));
     }
     return value;
   }
@@ -368,7 +371,8 @@ public final class CompanionClusterBuilder {
   CompanionCluster start(Function<Path, Disk> disks) {
     if (tls != null && front != null && front.kind() == CompanionFront.REQUESTS) {
       throw new IllegalStateException(
-          "the front REQUESTS does not support TLS: use CONNECTIONS, or a cluster without TLS");
+          "CompanionFront.REQUESTS does not support TLS; use CompanionFront.CONNECTIONS, or a"
+              + " cluster without TLS");
     }
     return CompanionCluster.start(
         new CompanionSettings(

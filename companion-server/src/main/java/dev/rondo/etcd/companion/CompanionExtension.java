@@ -78,7 +78,8 @@ public final class CompanionExtension
     var running = cluster;
     if (running == null) {
       throw new IllegalStateException(
-          "no test is running: register this with @RegisterExtension, and ask within a test");
+          "the cluster is not running; register the CompanionExtension with @RegisterExtension,"
+              + " and use it only while a test is running");
     }
     return running;
   }
@@ -117,7 +118,7 @@ public final class CompanionExtension
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot keep the log of the cluster", e);
+      throw new UncheckedIOException("cannot save the cluster's logs to " + LOGS, e);
     } finally {
       if (classes == 0) {
         close();

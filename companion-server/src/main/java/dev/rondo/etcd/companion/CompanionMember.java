@@ -6,6 +6,7 @@ import dev.rondo.etcd.companion.console.MemberSnapshot;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.rpc.MemberServer;
+import dev.rondo.etcd.companion.text.UnitText;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -157,7 +158,9 @@ public final class CompanionMember {
     var now = runningMember;
     return now == null
         ? name + " is down"
-        : name + (isListed(now) ? ": " : ", not listed yet: ") + now.engine();
+        : name
+            + (isListed(now) ? ": " : " (not yet published in the member list): ")
+            + now.engine();
   }
 
   /** Takes no lock of the member, which a fault holds while it waits for the event loops. */
@@ -189,7 +192,7 @@ public final class CompanionMember {
     born.engine().onRemoved(this::removed);
     born.engine()
         .store()
-        .onLoad(() -> cluster.eventLog().note(name, "took over the leader's snapshot"));
+        .onLoad(() -> cluster.eventLog().note(name, "installed a snapshot from the leader"));
     born.engine()
         .onLeadership(() -> cluster.eventLog().noteLeadership(name, born.engine()::leadership));
     server.start(born.engine(), born.watches(), new RecordingInterceptor(cluster.recorder(), name));
@@ -289,7 +292,7 @@ public final class CompanionMember {
 
   /** Delays what the member exchanges with the other members, until {@link #heal}. */
   synchronized void delay(Duration delay) {
-    note(ClusterEventType.DELAYED, "delayed by " + delay);
+    note(ClusterEventType.DELAYED, "has its peer traffic delayed by " + UnitText.duration(delay));
     cluster.faults().delay(id, delay);
   }
 
@@ -310,10 +313,11 @@ public final class CompanionMember {
     Objects.requireNonNull(delay, "delay");
     if (delay.isNegative() || delay.isZero() || delay.compareTo(MAX_SLOWNESS) > 0) {
       throw new IllegalArgumentException(
-          "delay must be positive and at most " + MAX_SLOWNESS + ", was " + delay);
+          "delay must be positive and at most %s, but was %s"
+              .formatted(UnitText.duration(MAX_SLOWNESS), UnitText.duration(delay)));
     }
     running();
-    note(ClusterEventType.SLOWED, "answers its clients late by " + delay);
+    note(ClusterEventType.SLOWED, "delays its responses to clients by " + UnitText.duration(delay));
     delayResponses(delay);
   }
 

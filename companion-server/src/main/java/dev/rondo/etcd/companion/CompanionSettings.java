@@ -69,9 +69,8 @@ record CompanionSettings(
         throw new IllegalStateException(
             "there is no member "
                 + member
-                + ": they are counted from 0, and there are "
-                + count
-                + " of them");
+                + ": members are numbered from 0, and the highest number is "
+                + (count - 1));
       }
     }
   }

@@ -45,7 +45,8 @@ public final class CompanionTls {
       throw new IllegalStateException(
           "member "
               + member
-              + " has no certificate: give it one in its options, or one for all to the TLS");
+              + " has no certificate; call identity() on the member's options, or on"
+              + " CompanionTls.Builder to set one certificate for all members");
     }
     return ServerTls.read(
         identityFiles.certificate(), identityFiles.key(), Optional.ofNullable(clientCa));

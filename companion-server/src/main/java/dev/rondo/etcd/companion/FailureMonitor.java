@@ -38,7 +38,7 @@ final class FailureMonitor implements AutoCloseable {
       STOPPED
           + "the JVM is out of memory with a heap of "
           + (HEAP >> 20)
-          + " MiB: give it more with -Xmx, or lower the quota";
+          + " MiB; increase the heap with -Xmx, or lower the storage quota";
 
   private final @Nullable Path dataDir;
   private final AtomicReference<byte @Nullable []> reserve =
@@ -104,7 +104,9 @@ final class FailureMonitor implements AutoCloseable {
     try {
       insist(endCluster);
     } catch (IllegalStateException e) {
-      log.warn("threads of the stopped cluster stay behind", e);
+      log.warn(
+          "cannot close the failed cluster completely; some threads may remain until the JVM exits",
+          e);
     }
   }
 

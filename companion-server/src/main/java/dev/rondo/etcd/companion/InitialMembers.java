@@ -32,7 +32,8 @@ final class InitialMembers {
               .build());
     }
     if (Set.copyOf(ids(founders)).size() < count) {
-      throw new IllegalStateException("two members have the same peer URL");
+      throw new IllegalStateException(
+          "two members have the same peer URL; give each member its own name and peer URL");
     }
     return founders;
   }
@@ -62,7 +63,8 @@ final class InitialMembers {
     var learners = new HashSet<Long>();
     members.forEach(member -> (member.getIsLearner() ? learners : voters).add(member.getID()));
     if (voters.isEmpty()) {
-      throw new IllegalStateException("all voters were removed from the stored cluster");
+      throw new IllegalStateException(
+          "the cluster in the data directory has no voting members left; use a new data directory");
     }
     return new Configuration(voters, learners);
   }

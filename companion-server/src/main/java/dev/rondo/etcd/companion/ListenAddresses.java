@@ -18,7 +18,7 @@ final class ListenAddresses {
   void add(InetSocketAddress address) {
     if (address.getPort() != 0 && taken.stream().anyMatch(other -> overlap(address, other))) {
       throw new IllegalStateException(
-          "cannot listen on " + text(address) + ": the settings name this port twice");
+          "cannot listen on " + text(address) + ": this port is configured more than once");
     }
     taken.add(address);
   }

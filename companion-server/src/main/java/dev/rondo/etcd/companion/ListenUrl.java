@@ -26,7 +26,7 @@ record ListenUrl(boolean hasTls, String host, int port, boolean isForMetrics) {
 
   static int checkPort(int port) {
     if (port < 0 || port > HIGHEST_PORT) {
-      throw new IllegalArgumentException("port must be 0 to " + HIGHEST_PORT + ", was " + port);
+      throw new IllegalArgumentException("port must be 0 to " + HIGHEST_PORT + ", but was " + port);
     }
     return port;
   }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 
 /** A {@link CompanionLink} between two members, which records its faults in the event log. */
@@ -15,9 +16,10 @@ record MemberLink(
   @Override
   public void delay(Duration delay) {
     if (delay.isNegative()) {
-      throw new IllegalArgumentException("delay must not be negative, was " + delay);
+      throw new IllegalArgumentException(
+          "delay must not be negative, but was " + UnitText.duration(delay));
     }
-    note("delayed by " + delay);
+    note("delayed by " + UnitText.duration(delay));
     faults.delay(from.id(), to.id(), delay);
   }
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NeededLibraries {
   private static final String REMEDY =
-      "Import dev.rondo:rondo-libraries-bom before other BOMs, and remove the versions that the"
-          + " build gives these libraries. If the application needs its versions, run the companion"
-          + " as a program";
+      "Import dev.rondo:rondo-libraries-bom before other BOMs, and remove any explicit versions of"
+          + " these libraries from your build. If your application needs those versions, run the"
+          + " companion as a standalone program";
 
   /** The innermost jar: some launchers keep jars inside of jars. */
   private static final Pattern JAR =
@@ -76,10 +76,10 @@ final class NeededLibraries {
       var jars = classes.stream().flatMap(NeededLibraries::jarOf).distinct().toList();
       var names = jars.stream().map(VersionedJar::name).collect(joining(", "));
       if (!jars.stream().allMatch(this::fits)) {
-        return Optional.of("it needs " + describe() + ", and found " + names);
+        return Optional.of("it needs " + describe() + ", but found " + names);
       }
       return jars.stream().map(VersionedJar::version).distinct().count() > 1
-          ? Optional.of("it needs one version of " + library + ", and found " + names)
+          ? Optional.of("it needs one version of " + library + ", but found " + names)
           : Optional.empty();
     }
 

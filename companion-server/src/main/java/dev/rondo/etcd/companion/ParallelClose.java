@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,7 +79,7 @@ final class ParallelClose {
 
   private static IllegalStateException explain(String member, Exception e, Duration atMost) {
     return e instanceof TimeoutException
-        ? new IllegalStateException(member + " has not stopped within " + atMost)
+        ? new IllegalStateException(member + " has not stopped within " + UnitText.duration(atMost))
         : new IllegalStateException(member + " could not be stopped", e.getCause());
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 
 /**
@@ -29,14 +30,21 @@ public record Timings(Duration electionTimeout, Duration heartbeat) {
   public Timings {
     if (heartbeat.toMillis() < LEAST_MILLIS) {
       throw new IllegalArgumentException(
-          "heartbeat must be at least " + LEAST_MILLIS + " ms, was " + heartbeat);
+          "heartbeat must be at least "
+              + LEAST_MILLIS
+              + " ms, but was "
+              + UnitText.duration(heartbeat));
     }
     if (heartbeat.multipliedBy(2).compareTo(electionTimeout) > 0) {
       throw new IllegalArgumentException(
-          "heartbeat must be at most half of electionTimeout "
-              + electionTimeout
-              + ", was "
-              + heartbeat);
+          "heartbeat must be at most half of electionTimeout (%s), but was %s"
+              .formatted(UnitText.duration(electionTimeout), UnitText.duration(heartbeat)));
     }
+  }
+
+  @Override
+  public String toString() {
+    return "Timings[electionTimeout=%s, heartbeat=%s]"
+        .formatted(UnitText.duration(electionTimeout), UnitText.duration(heartbeat));
   }
 }

@@ -82,7 +82,7 @@ final class Banner {
     if (!open.isEmpty()) {
       return "other machines may connect ("
           + String.join(", ", open)
-          + "), by default without a login";
+          + "), by default without authentication";
     }
     var all = urls.endpoints().get(0).replaceFirst("//.*:", "//0.0.0.0:");
     return "this machine only; --listen-client-urls=" + all + " opens it to others";

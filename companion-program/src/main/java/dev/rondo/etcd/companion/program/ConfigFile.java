@@ -56,7 +56,7 @@ final class ConfigFile {
     if (key.equals(CLIENT_TLS) || key.equals(PEER_TLS)) {
       addSection(key, value);
     } else if (TLS_KEYS.contains(key)) {
-      ignore(key, "it belongs below " + CLIENT_TLS);
+      ignore(key, "it must be nested under " + CLIENT_TLS);
     } else {
       add(key, NO_KEYS.contains(key) ? null : flag(key), value);
     }
@@ -64,7 +64,7 @@ final class ConfigFile {
 
   private void addSection(String section, Object keys) {
     if (!(keys instanceof Map<?, ?> values)) {
-      findings.refuse(section + " in the config file must have keys below it");
+      findings.refuse(section + " in the config file must contain nested keys");
       return;
     }
     var prefix = section.equals(PEER_TLS) ? "peer-" : "";

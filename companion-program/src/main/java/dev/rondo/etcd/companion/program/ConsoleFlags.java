@@ -12,13 +12,16 @@ final class ConsoleFlags {
       names = "--console-port",
       paramLabel = "PORT",
       description =
-          "Serve a page of the calls, and faults by HTTP, on 127.0.0.1. 0: any free port.")
+          "Serve the console, a web page that shows calls and injects faults, on this port of"
+              + " 127.0.0.1. Port 0 is any free port.")
   private @Nullable Integer port;
 
   @Option(
       names = "--console-token",
       paramLabel = "TOKEN",
-      description = "The token for these faults. Default: a random one, which is printed.")
+      description =
+          "The token that authorizes faults through the console. Default: a random token, printed"
+              + " at startup.")
   private @Nullable String token;
 
   private String printedToken = "YOUR_TOKEN"; // one that the user chose is never printed

@@ -16,7 +16,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     customSynopsis = "rondo-companion-server drill [flags]",
     description = {
-      "Starts three members, waits for your program, runs faults and prints a verdict for each.",
+      "Starts three members, waits for your application to send requests, injects a series of",
+      "faults, and reports for each fault whether your application kept working.",
       ""
     },
     footer = {
@@ -34,7 +35,7 @@ final class DrillFlags {
       names = "--faults",
       paramLabel = "FAULT",
       split = ",",
-      description = "Which to run, in order. Default: ${COMPLETION-CANDIDATES}.")
+      description = "The faults to run, in order. Default: ${COMPLETION-CANDIDATES}.")
   private List<DrillFault> faults = new ArrayList<>(List.of(DrillFault.values()));
 
   @Option(
@@ -46,21 +47,23 @@ final class DrillFlags {
   @Option(
       names = "--limit",
       paramLabel = "TIME",
-      description = "Longest time without a success, and longest call, that pass. Default: 5s.")
+      description =
+          "A client fails if one call takes longer than this, or if no call succeeds for longer"
+              + " than this. Default: 5s.")
   private Duration limit = Duration.ofSeconds(5);
 
   @Option(
       names = "--max-failed",
       paramLabel = "N",
-      description = "Failed attempts of a client in one fault that pass. Default: any number.")
+      description = "How many of a client's attempts may fail during one fault. Default: no limit.")
   private long maxFailed = Long.MAX_VALUE;
 
   @Option(
       names = "--max-slow",
       paramLabel = "PERCENT",
       description =
-          "Share of a client's calls of one method that a slow member may get. Default: 10,"
-              + " or 100 with --front=requests.")
+          "The percentage of a client's calls, per gRPC method, that may go to the slow member."
+              + " Default: 10, or 100 with --front=requests.")
   private @Nullable Integer maxSlow;
 
   @Option(
@@ -72,7 +75,7 @@ final class DrillFlags {
   @Option(
       names = "--wait",
       paramLabel = "TIME",
-      description = "How long to wait for them. Default: 5m.")
+      description = "How long to wait for the clients. Default: 5m.")
   private Duration startTimeout = Duration.ofMinutes(5);
 
   static DrillFault fault(String name) {
@@ -80,7 +83,8 @@ final class DrillFlags {
     return all.stream()
         .filter(fault -> fault.toString().equals(name))
         .findAny()
-        .orElseThrow(() -> new TypeConversionException("must be one of " + all + ", was " + name));
+        .orElseThrow(
+            () -> new TypeConversionException("must be one of " + all + ", but was " + name));
   }
 
   /**
@@ -95,16 +99,16 @@ final class DrillFlags {
             maxSlow, frontChoosesMembers ? 100 : DrillSettings.DEFAULT_MAX_SLOW_PERCENT);
     require(
         members >= MIN_MEMBERS,
-        "a drill needs at least " + MIN_MEMBERS + " members, was " + members);
-    require(!faults.isEmpty(), "--faults must name a fault");
+        "a drill needs at least " + MIN_MEMBERS + " members, but --members was " + members);
+    require(!faults.isEmpty(), "--faults must list at least one fault");
     require(!length.isZero(), "--length must be positive");
     require(!limit.isZero(), "--limit must be positive");
     require(!startTimeout.isZero(), "--wait must be positive");
-    require(maxFailed >= 0, "--max-failed must be at least 0, was " + maxFailed);
+    require(maxFailed >= 0, "--max-failed must be at least 0, but was " + maxFailed);
     require(
         maxSlowPercent >= 0 && maxSlowPercent <= 100,
-        "--max-slow must be from 0 to 100, was " + maxSlowPercent);
-    require(clients >= 1, "--clients must be at least 1, was " + clients);
+        "--max-slow must be from 0 to 100, but was " + maxSlowPercent);
+    require(clients >= 1, "--clients must be at least 1, but was " + clients);
     return new DrillSettings(
         faults, length, limit, maxFailed, clients, startTimeout, maxSlowPercent);
   }

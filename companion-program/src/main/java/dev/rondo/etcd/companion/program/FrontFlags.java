@@ -16,14 +16,15 @@ final class FrontFlags {
       names = "--front",
       paramLabel = "KIND",
       description =
-          "Offer all members at one address, behind a balancer of connections or requests.")
+          "Start a load balancer in front of the members: 'connections' for L4 (TCP), or"
+              + " 'requests' for L7 (gRPC).")
   private @Nullable CompanionFront kind;
 
   @Option(
       names = "--front-port",
       paramLabel = "PORT",
       description =
-          "Its port, on the host of the first member. 0: any free port. Default: "
+          "The load balancer's port, on the first member's host. Port 0 is any free port. Default: "
               + DEFAULT_PORT
               + ".")
   private @Nullable Integer port;
@@ -37,7 +38,7 @@ final class FrontFlags {
     }
     if (balancesRequests() && hasTls) {
       findings.refuse(
-          "--front=requests does not support TLS: use --front=connections, or no --cert-file");
+          "--front=requests does not support TLS: use --front=connections, or remove --cert-file");
     }
     try {
       cluster.front(kind, requireNonNullElse(port, DEFAULT_PORT));

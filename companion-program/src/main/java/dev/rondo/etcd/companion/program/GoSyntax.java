@@ -17,7 +17,7 @@ final class GoSyntax {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "true", "t", "1" -> true;
       case "false", "f", "0" -> false;
-      default -> throw new TypeConversionException("must be true or false, was " + text);
+      default -> throw new TypeConversionException("must be true or false, but was " + text);
     };
   }
 
@@ -28,7 +28,7 @@ final class GoSyntax {
   /** Reads a duration such as {@code 1h30m}; 292 years at most. */
   static Duration duration(String text) {
     if (!isDuration(text)) {
-      throw new TypeConversionException("must be a duration such as 5s or 1h30m, was " + text);
+      throw new TypeConversionException("must be a duration such as 5s or 1h30m, but was " + text);
     }
     double nanos =
         PART.matcher(text)

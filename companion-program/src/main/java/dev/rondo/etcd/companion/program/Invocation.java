@@ -128,7 +128,10 @@ final class Invocation {
       if (OWN_FLAGS.contains(name) || (drill != null && drill.findOption(name) != null)) {
         option.originalStringValues().forEach(value -> own.add(name + "=" + value));
       } else {
-        findings.warn(name + " is ignored: as in etcd, --config-file replaces it");
+        findings.warn(
+            name
+                + " is ignored because --config-file is set, as in etcd; set it in the file"
+                + " instead");
       }
     }
     return own;
@@ -170,7 +173,9 @@ final class Invocation {
     var variables =
         usedVariables.isEmpty()
             ? ""
-            : " These variables set flags too: " + String.join(", ", usedVariables) + ".";
+            : " These environment variables also set flags: "
+                + String.join(", ", usedVariables)
+                + ".";
     var reasons = String.valueOf(refusal.getMessage()).lines().toList();
     return "%s%n--help lists the flags.%s"
         .formatted(String.join(System.lineSeparator() + "error: ", reasons), variables);

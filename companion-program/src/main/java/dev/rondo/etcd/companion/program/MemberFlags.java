@@ -29,15 +29,18 @@ final class MemberFlags {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Name of the member; several are numbered. Default: m0, m1, ...")
+      description =
+          "The member's name. With several members, each member's number is appended."
+              + " Default: m0, m1, ...")
   private @Nullable String name;
 
   @Option(
       names = LISTEN,
       paramLabel = "URLS",
       description =
-          "Where clients connect: a URL for each member, or URLs whose ports grow by 2 for each"
-              + " further member. Port 0 is any free port.%nDefault: http://127.0.0.1:2379.")
+          "The URLs at which members serve clients. Give one URL per member, or the first member's"
+              + " URLs, whose ports then increase by 2 for each further member. Port 0 is any free"
+              + " port.%nDefault: http://127.0.0.1:2379.")
   private @Nullable String listen;
 
   @Option(
@@ -53,7 +56,9 @@ final class MemberFlags {
       arity = "0..1",
       fallbackValue = Invocation.NO_VALUE,
       paramLabel = "ORIGINS",
-      description = "Web pages that may call, such as http://localhost:3000, or *. Default: none.")
+      description =
+          "The origins of web pages that may send requests, such as http://localhost:3000, or *"
+              + " for all. Default: none.")
   private String origins = "";
 
   @Option(
@@ -71,7 +76,7 @@ final class MemberFlags {
   @Option(
       names = ADVERTISE_PEER,
       paramLabel = "URLS",
-      description = "The same, and takes precedence.")
+      description = "Peer URLs in the member list. Overrides " + LISTEN_PEER + ".")
   private @Nullable String advertisePeer;
 
   void configure(CompanionClusterBuilder cluster, boolean hasTls, Findings findings) {

@@ -38,7 +38,7 @@ record MemberUrl(String scheme, String host, int port) {
     int port = first == 0 ? 0 : first + portOffset;
     if (port > HIGHEST_PORT) {
       throw new IllegalArgumentException(
-          flag + " takes ports up to " + HIGHEST_PORT + ", was " + port);
+          flag + " takes ports up to " + HIGHEST_PORT + ", but a member's port would be " + port);
     }
     return new MemberUrl(url.group(1), url.group(2), port);
   }

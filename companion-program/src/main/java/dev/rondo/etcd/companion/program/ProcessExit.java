@@ -23,7 +23,7 @@ final class ProcessExit {
   private final Runtime runtime = Runtime.getRuntime();
   private final PrintStream errors = System.err;
   private final byte[] heapIsFull =
-      line("the JVM is out of memory: give it more with -Xmx, or lower the quota");
+      line("the JVM is out of memory; increase the heap with -Xmx, or lower the storage quota");
 
   private final Thread mainThread = Thread.currentThread();
   private volatile @Nullable CompanionCluster cluster; // null while it starts

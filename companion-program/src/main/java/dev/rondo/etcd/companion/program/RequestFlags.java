@@ -18,7 +18,7 @@ final class RequestFlags {
       arity = "0..1",
       fallbackValue = NO_VALUE,
       paramLabel = "BYTES",
-      description = "Largest size of a write, up to 32 MiB. Default: 1572864.")
+      description = "Maximum size of a write, up to 32 MiB. Default: 1572864.")
   private @Nullable Long maxBytes;
 
   @Option(
@@ -26,7 +26,7 @@ final class RequestFlags {
       arity = "0..1",
       fallbackValue = NO_VALUE,
       paramLabel = "N",
-      description = "Most operations in a branch of a transaction. Default: 128.")
+      description = "Maximum number of operations in each branch of a transaction. Default: 128.")
   private @Nullable Long maxTxnOps;
 
   @Option(
@@ -34,7 +34,7 @@ final class RequestFlags {
       arity = "0..1",
       fallbackValue = NO_VALUE,
       paramLabel = "KIND",
-      description = "The kind of tokens for logins. Only simple is served.")
+      description = "The type of authentication token. Only 'simple' is supported.")
   private String tokenKind = "";
 
   @Option(
@@ -42,7 +42,7 @@ final class RequestFlags {
       arity = "0..1",
       fallbackValue = NO_VALUE,
       paramLabel = "SECONDS",
-      description = "How long a token lasts after its last use. Default: 300.")
+      description = "How long a token stays valid after its last use. Default: 300.")
   private int tokenSeconds;
 
   @Option(
@@ -50,8 +50,7 @@ final class RequestFlags {
       arity = "0..1",
       fallbackValue = NO_VALUE,
       paramLabel = "VERSION",
-      description =
-          "The etcd whose rules say who may make which request: 3.5 or 3.7. Default: 3.5.")
+      description = "The etcd version whose permission rules apply: 3.5 or 3.7. Default: 3.5.")
   private String authRules = "3.5";
 
   void configure(CompanionClusterBuilder cluster, Findings findings) {
@@ -85,7 +84,7 @@ final class RequestFlags {
 
   private static boolean isAtLeast(int least, long value, String flag, Findings findings) {
     if (value < least) {
-      findings.refuse(flag + " must be at least " + least + ", was " + value);
+      findings.refuse(flag + " must be at least " + least + ", but was " + value);
     }
     return value >= least;
   }

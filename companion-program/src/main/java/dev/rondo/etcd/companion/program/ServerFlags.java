@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
     description = {Banner.TITLE, ""},
     footer = {
       "",
-      "Flags take one dash or two. Each has a variable, such as ETCD_DATA_DIR for --data-dir.",
-      "etcd's other flags are ignored with a warning, or refused if that would mislead."
+      "Flags take one dash or two. Each flag can also be set with an environment variable, such as",
+      "ETCD_DATA_DIR for --data-dir.",
+      "etcd's other flags are ignored with a warning, or rejected if ignoring them would mislead."
     },
     sortOptions = false,
     usageHelpWidth = 100)
@@ -34,7 +35,9 @@ final class ServerFlags {
       arity = "0..1",
       fallbackValue = Invocation.NO_VALUE,
       paramLabel = "FILE",
-      description = "etcd's YAML file. It replaces the flags and variables that etcd has.")
+      description =
+          "A YAML file in etcd's format. If it is given, etcd's flags and environment variables"
+              + " are ignored.")
   private String configFile = "";
 
   @Mixin private MemberFlags members = new MemberFlags();
@@ -61,7 +64,8 @@ final class ServerFlags {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "BOOL",
-      description = "Start only elections that can be won. Default: true.")
+      description =
+          "Let a member start an election only if it could win (Raft pre-vote). Default: true.")
   private boolean preVote = true;
 
   @Option(
@@ -69,7 +73,7 @@ final class ServerFlags {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "BOOL",
-      description = "Refuse member changes that could cost the quorum. Default: true.")
+      description = "Reject membership changes that could cause a loss of quorum. Default: true.")
   private boolean strictReconfiguration = true;
 
   @Option(

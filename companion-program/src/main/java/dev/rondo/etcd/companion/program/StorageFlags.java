@@ -25,7 +25,7 @@ final class StorageFlags {
   @Option(
       names = "--quota-backend-bytes",
       paramLabel = "BYTES",
-      description = "Largest size of a member's store. Default: what fits the heap.")
+      description = "Maximum size of a member's store. Default: derived from the heap size.")
   private long quota;
 
   @Option(
@@ -37,7 +37,9 @@ final class StorageFlags {
   @Option(
       names = "--auto-compaction-retention",
       paramLabel = "AMOUNT",
-      description = "History to keep: hours, a time such as 30m, or revisions. Default: all.")
+      description =
+          "How much history to keep: a number of hours or a duration such as 30m (periodic mode),"
+              + " or a number of revisions (revision mode). Default: all.")
   private String retention = "0";
 
   @Option(
@@ -73,9 +75,11 @@ final class StorageFlags {
       cluster.autoCompactOlderThan(GoSyntax.duration(time));
     } else {
       var expected =
-          mode == CompactionMode.REVISION ? "a number of revisions" : "hours or a time such as 30m";
+          mode == CompactionMode.REVISION
+              ? "a number of revisions"
+              : "a number of hours or a duration such as 30m";
       throw new IllegalArgumentException(
-          "--auto-compaction-retention must be " + expected + ", was " + retention);
+          "--auto-compaction-retention must be " + expected + ", but was " + retention);
     }
   }
 

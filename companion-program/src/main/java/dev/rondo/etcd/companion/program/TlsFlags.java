@@ -16,7 +16,7 @@ final class TlsFlags {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "Its private key (PEM, unencrypted).")
+      description = "The certificate's private key (PEM, unencrypted).")
   private String key = "";
 
   @Option(

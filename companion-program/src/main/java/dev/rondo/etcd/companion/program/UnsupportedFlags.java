@@ -13,9 +13,9 @@ final class UnsupportedFlags {
   private static final String ANY = ".*";
   private static final String OFF = "(?i)|false|f|0|off";
   private static final String ONE_PROCESS =
-      "all members run in this process; --members 3 starts three";
+      "all members run in this process; use --members to set their number";
   private static final String TLS_FLAGS =
-      "TLS is set by --cert-file, --key-file and --trusted-ca-file alone";
+      "the only supported TLS settings are --cert-file, --key-file and --trusted-ca-file";
 
   /**
    * Flags with the same reason.
@@ -29,7 +29,7 @@ final class UnsupportedFlags {
       List.of(
           new FlagGroup(
               ANY,
-              "members need no network between them",
+              "all members run in this process and do not communicate over a network",
               """
               initial-cluster-token discovery-fallback discovery-proxy discovery-srv-name
               peer-cert-file peer-key-file peer-client-cert-auth peer-trusted-ca-file peer-crl-file
@@ -52,7 +52,7 @@ final class UnsupportedFlags {
               """),
           new FlagGroup(
               ANY,
-              "the log goes to standard error, and --log-level sets its detail",
+              "the log goes to standard error, and only --log-level can be configured",
               """
               logger log-outputs log-format log-package-levels debug enable-log-rotation
               log-rotation-config-json experimental-warning-apply-duration
@@ -72,7 +72,7 @@ final class UnsupportedFlags {
               experimental-distributed-tracing-sampling-rate
               """),
           new FlagGroup(ANY, "the companion hashes passwords in its own way", "bcrypt-cost"),
-          new FlagGroup(ANY, "--data-dir has all data", "wal-dir"),
+          new FlagGroup(ANY, "all data is stored in --data-dir", "wal-dir"),
           new FlagGroup(ANY, "only the v3 API is served", "enable-v2 experimental-enable-v2v3"),
           // Several URLs are harmless if they have the same name. etcd skips empty entries.
           new FlagGroup(",*(?:([^=,]*)=[^,]*(?:,+\\1=[^,]*)*,*)?", ONE_PROCESS, "initial-cluster"),
@@ -80,7 +80,8 @@ final class UnsupportedFlags {
           new FlagGroup(OFF, ONE_PROCESS, "discovery discovery-srv force-new-cluster proxy"),
           new FlagGroup("", "HTTP is served at --listen-client-urls", "listen-client-http-urls"),
           new FlagGroup(ANY, "the gateway is always on", "enable-grpc-gateway"),
-          new FlagGroup("\\*?", "--listen-client-urls limits who can connect", "host-whitelist"),
+          new FlagGroup(
+              "\\*?", "use --listen-client-urls to limit who can connect", "host-whitelist"),
           new FlagGroup(OFF, TLS_FLAGS, "auto-tls"));
 
   /** These restrict TLS, and so promise nothing without it. */

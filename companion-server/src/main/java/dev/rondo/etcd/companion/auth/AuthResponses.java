@@ -74,7 +74,8 @@ final class AuthResponses {
           AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build();
       case ROLE_REVOKE_PERMISSION ->
           AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build();
-      case REQUEST_NOT_SET -> throw new IllegalStateException("a command without a request");
+      case REQUEST_NOT_SET ->
+          throw new IllegalStateException("the auth command contains no request");
     };
   }
 }

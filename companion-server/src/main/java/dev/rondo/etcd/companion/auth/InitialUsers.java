@@ -26,13 +26,14 @@ public final class InitialUsers {
    */
   public InitialUsers with(String name, String password, List<String> prefixes) {
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("the name of a user must not be empty");
+      throw new IllegalArgumentException("a user name must not be empty");
     }
     if (accounts.users().containsKey(name)) {
-      throw new IllegalArgumentException("there is a user " + name + " already");
+      throw new IllegalArgumentException("the user " + name + " has already been added");
     }
     if (name.equals(Accounts.ROOT) && !prefixes.isEmpty()) {
-      throw new IllegalArgumentException("root may use all keys, and takes no prefixes");
+      throw new IllegalArgumentException(
+          "prefixes cannot be given for the user root, who may access all keys");
     }
     var user =
         UserAccount.newBuilder().setName(name).setPassword(PasswordHashes.hash(password)).build();

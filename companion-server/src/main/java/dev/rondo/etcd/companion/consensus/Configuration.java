@@ -10,7 +10,10 @@ public record Configuration(Set<Long> voters, Set<Long> learners) {
     learners = Set.copyOf(learners);
     if (!Collections.disjoint(voters, learners)) {
       throw new IllegalArgumentException(
-          "a member must not be both voter and learner, were " + voters + " and " + learners);
+          "a member must not be both voter and learner, but the voters were "
+              + voters
+              + " and the learners "
+              + learners);
     }
     if (voters.contains(KnownLeader.NONE) || learners.contains(KnownLeader.NONE)) {
       throw new IllegalArgumentException("a member's id must not be 0");

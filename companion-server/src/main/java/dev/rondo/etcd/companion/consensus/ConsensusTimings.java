@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.consensus;
 
+import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 
 /**
@@ -27,7 +28,8 @@ public record ConsensusTimings(
     }
     if (heartbeat.multipliedBy(2).compareTo(electionMin) > 0) {
       throw new IllegalArgumentException(
-          "heartbeat must be at most half of electionMin " + electionMin + ", was " + heartbeat);
+          "heartbeat must be at most half of electionMin (%s), but was %s"
+              .formatted(UnitText.duration(electionMin), UnitText.duration(heartbeat)));
     }
   }
 

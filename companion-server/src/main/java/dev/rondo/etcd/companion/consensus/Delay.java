@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.consensus;
 
+import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -8,7 +9,8 @@ record Delay(Duration least, Duration jitter) {
   Delay {
     if (least.isNegative() || jitter.isNegative()) {
       throw new IllegalArgumentException(
-          "delay and jitter must not be negative, were " + least + " and " + jitter);
+          "delay and jitter must not be negative, but were %s and %s"
+              .formatted(UnitText.duration(least), UnitText.duration(jitter)));
     }
   }
 

@@ -59,9 +59,9 @@ final class InFlightCall<C, R> {
 
   void lose() {
     if (where.compareAndSet(DeliveryState.OUTBOUND, DeliveryState.LOST)) {
-      land(null, new NotDeliveredException("nothing passes " + link));
+      land(null, new NotDeliveredException("the request was not delivered on the link " + link));
     } else {
-      land(null, new AnswerLostException("the answer on " + back + " was lost"));
+      land(null, new AnswerLostException("the response on the link " + back + " was lost"));
     }
   }
 

@@ -21,10 +21,11 @@ public record MemberSettings(
   public MemberSettings {
     if (!initial.contains(member)) {
       throw new IllegalArgumentException(
-          "initial must contain member " + Long.toHexString(member) + ", was " + initial);
+          "initial must contain member " + Long.toHexString(member) + ", but was " + initial);
     }
     if (keptEntries < 0) {
-      throw new IllegalArgumentException("keptEntries must not be negative, was " + keptEntries);
+      throw new IllegalArgumentException(
+          "keptEntries must not be negative, but was " + keptEntries);
     }
   }
 }

@@ -26,7 +26,7 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
     var words = Stream.of(MemberAction.values()).map(MemberAction::word).toList();
     if (!words.contains(word)) {
       throw new ConsoleRefusal(
-          HttpResponseStatus.NOT_FOUND, "no such action; there are " + String.join(", ", words));
+          HttpResponseStatus.NOT_FOUND, "no such action; use one of: " + String.join(", ", words));
     }
     var action = MemberAction.valueOf(word.toUpperCase(Locale.ROOT));
     if (action == MemberAction.DELAY || action == MemberAction.SLOW) {
@@ -42,7 +42,8 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
     try {
       return URLDecoder.decode(segment.replace("+", "%2B"), UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw new ConsoleRefusal(HttpResponseStatus.BAD_REQUEST, "the name has a malformed escape");
+      throw new ConsoleRefusal(
+          HttpResponseStatus.BAD_REQUEST, "the member name has invalid percent-encoding");
     }
   }
 
@@ -89,7 +90,7 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
           default ->
               throw new ConsoleRefusal(
                   HttpResponseStatus.NOT_FOUND,
-                  "no such member; there are leader, follower, " + String.join(", ", names));
+                  "no such member; use one of: leader, follower, " + String.join(", ", names));
         };
     return members.stream()
         .filter(role)

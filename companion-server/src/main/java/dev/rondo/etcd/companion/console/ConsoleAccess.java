@@ -19,8 +19,8 @@ final class ConsoleAccess {
   private static final AsciiString FETCH_SITE = AsciiString.of("sec-fetch-site");
 
   private static final String WHERE =
-      "the right one is in the line \"console\" that the companion printed at its start, unless"
-          + " you chose it with --console-token or console(port, token)";
+      "use the token that you set with --console-token or console(port, token), or otherwise the"
+          + " token in the \"console\" line that the companion printed at startup";
 
   private final byte[] token;
 

@@ -53,7 +53,7 @@ final class ConsoleRoutes implements RequestHandler {
     if (!isAction && !READABLE.contains(request.path())) {
       throw new ConsoleRefusal(
           HttpResponseStatus.NOT_FOUND,
-          "no such path; there are /, /members, /events, /members/NAME/ACTION, " + FORGET_TOKENS);
+          "no such path; use one of: /, /members, /events, /members/NAME/ACTION, " + FORGET_TOKENS);
     }
     var method = isAction ? "POST" : "GET";
     if (!request.method().equals(method)) {
@@ -90,7 +90,7 @@ final class ConsoleRoutes implements RequestHandler {
   }
 
   private static HttpReply failed(Throwable cause) {
-    log.warn("an action of the console failed", cause);
+    log.warn("a console action failed", cause);
     return new ConsoleRefusal(
             HttpResponseStatus.INTERNAL_SERVER_ERROR, "the action failed; see the log")
         .reply();

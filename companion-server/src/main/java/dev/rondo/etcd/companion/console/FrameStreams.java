@@ -39,7 +39,7 @@ final class FrameStreams {
     if (viewers.size() == MAX_VIEWERS) {
       throw new ConsoleRefusal(
           HttpResponseStatus.SERVICE_UNAVAILABLE,
-          MAX_VIEWERS + " streams of events are open; close one");
+          "the limit of " + MAX_VIEWERS + " event streams is reached; close another console tab");
     }
     var frames = new Frames(cluster);
     viewers.add(frames);

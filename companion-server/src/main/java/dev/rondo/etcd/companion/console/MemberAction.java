@@ -29,17 +29,19 @@ public enum MemberAction {
     boolean isSlow = !member.slowness().isZero();
     return switch (this) {
       case KILL, RESTART -> Optional.empty();
-      case PAUSE -> when(member.isPaused(), "is paused already");
+      case PAUSE -> when(member.isPaused(), "is already paused");
       case RESUME -> when(!member.isPaused(), "is not paused");
-      case ISOLATE -> when(member.isIsolated(), "is isolated already");
-      case DELAY -> when(isDelayed, "is delayed already");
-      case SLOW -> when(isSlow, "is slow already");
+      case ISOLATE -> when(member.isIsolated(), "is already isolated");
+      case DELAY -> when(isDelayed, "is already delayed");
+      case SLOW -> when(isSlow, "is already slow");
       case HEAL ->
           when(
               !member.isIsolated() && !isDelayed && !isSlow,
               "is neither isolated nor delayed nor slow");
       case LEAD ->
-          when(!member.isFollower(), member.isLeader() ? "leads already" : "is paused or isolated");
+          when(
+              !member.isFollower(),
+              member.isLeader() ? "is already the leader" : "is paused or isolated");
     };
   }
 

@@ -40,7 +40,8 @@ public record DataDirectory(List<Long> founders, Journal journal) {
                 + founders.size()
                 + (founders.size() == 1 ? " member" : " members")
                 + ", not for "
-                + newFounders.size());
+                + newFounders.size()
+                + "; start with the original number of members, or use another directory");
       }
       var end = JournalReader.restore(disk, state, identity.entries());
       disk.forceNames(); // the snapshot's name, in case its writer was killed before it did so

@@ -28,7 +28,7 @@ final class DirectoryLock implements Closeable {
   static DirectoryLock acquire(Path directory) throws IOException {
     var path = directory.toRealPath().resolve(NAME);
     if (!HELD.add(path)) {
-      throw new IOException("another cluster of this process uses it");
+      throw new IOException("another cluster in this process is using it");
     }
     try {
       return new DirectoryLock(path, locked(path));
@@ -44,7 +44,7 @@ final class DirectoryLock implements Closeable {
       if (file.getChannel().tryLock(LOCKED_BYTE, 1, false) == null) {
         var owner = file.readLine();
         throw new IOException(
-            (owner == null ? "another process" : "process " + owner) + " uses it");
+            (owner == null ? "another process" : "process " + owner) + " is using it");
       }
       file.writeBytes(ProcessHandle.current().pid() + "\n");
       file.setLength(file.getFilePointer());

@@ -45,9 +45,9 @@ record IdentityFile(List<Long> founders, long entries) {
     boolean isFirstFormat = FIRST_FORMAT.equals(format);
     if (format != null && !READABLE_FORMATS.contains(format)) {
       throw new IOException(
-          "it has format "
+          "it has storage format "
               + format
-              + ", and this version of the companion reads formats 1 to "
+              + ", but this version of the companion reads only formats 1 to "
               + FORMAT);
     }
     var ids = properties.getProperty("founders", "");

@@ -65,7 +65,10 @@ final class Applier {
     } catch (RuntimeException e) {
       // This is a bug, and all members fail alike. The change was rolled back, so the other
       // commands can still be applied.
-      log.error("a {} could not be applied", command.getChangeCase(), e);
+      log.error(
+          "cannot apply a {} command because of an internal error; the request fails",
+          command.getChangeCase(),
+          e);
       return new ApplyResult.ApplyFailure(
           Status.INTERNAL.withDescription("the request could not be applied").asRuntimeException());
     }
@@ -108,7 +111,7 @@ final class Applier {
       case MEMBER_PROMOTE -> members.promote(command.getMemberPromote());
       case MEMBER_PUBLISH -> members.publish(command.getMemberPublish());
       case AUTH -> auth.apply(index, command.getAuth(), responseHeaders.now());
-      case CHANGE_NOT_SET -> throw new IllegalStateException("a command without a change");
+      case CHANGE_NOT_SET -> throw new IllegalStateException("the command contains no change");
     };
   }
 

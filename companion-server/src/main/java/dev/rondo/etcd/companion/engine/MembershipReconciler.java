@@ -110,7 +110,7 @@ final class MembershipReconciler implements AutoCloseable {
       isChanging.set(false);
       return;
     }
-    log.info("changing the configuration of the consensus from {} to {}", now, next);
+    log.info("changing the Raft membership from {} to {}", now, next);
     // Continue on the scheduler. The thread that completes the future holds locks of the consensus,
     // and the next change waits for locks that closing the consensus takes in another order.
     var unused =
@@ -122,10 +122,7 @@ final class MembershipReconciler implements AutoCloseable {
 
   private void changed(Configuration next, @Nullable Throwable failure) {
     if (failure != null) {
-      log.info(
-          "the configuration of the consensus could not be changed to {}: {}",
-          next,
-          failure.toString());
+      log.info("cannot change the Raft membership to {}: {}", next, failure.toString());
       announced.removeAll(next.learners()); // running members announce themselves again
     }
     isChanging.set(false);

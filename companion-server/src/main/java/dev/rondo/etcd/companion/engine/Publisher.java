@@ -36,7 +36,7 @@ final class Publisher implements AutoCloseable {
 
   private void published(@Nullable Throwable failure) {
     if (failure != null && !isClosed) {
-      log.debug("this member's name could not be published yet", failure);
+      log.debug("cannot publish this member's name and client URLs yet; retrying", failure);
       engineExecutors.after(RETRY, this::publish);
     }
   }

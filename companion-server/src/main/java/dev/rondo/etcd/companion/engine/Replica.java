@@ -71,7 +71,7 @@ final class Replica implements StateMachine {
       in.setRecursionLimit(RequestLimits.MAX_MESSAGE_DEPTH + LEVELS_AROUND_A_REQUEST);
       return CommandBatch.parseFrom(in);
     } catch (IOException e) {
-      throw new IllegalStateException("an entry of the log cannot be read", e);
+      throw new IllegalStateException("cannot parse a Raft log entry", e);
     }
   }
 

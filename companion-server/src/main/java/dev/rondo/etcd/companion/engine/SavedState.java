@@ -48,11 +48,11 @@ final class SavedState {
     if (magic == MAGIC) {
       var accounts = StoredAccounts.parseDelimitedFrom(in);
       if (accounts == null) {
-        throw new IOException("the saved state ends before its accounts");
+        throw new IOException("the snapshot is truncated: its users and roles are missing");
       }
       auth.load(accounts);
     } else if (magic != MAGIC_WITHOUT_ACCOUNTS) {
-      throw new IOException("not a saved state");
+      throw new IOException("the data is not a snapshot of a member's state");
     }
     members.load(in);
     leases.load(in);

@@ -63,7 +63,8 @@ public final class BalancingListener implements AutoCloseable {
     if (!bound.isSuccess()) {
       var text = address.getHostString() + ":" + address.getPort();
       throw new IllegalStateException(
-          "the front cannot listen on " + text + ": " + bound.cause().getMessage(), bound.cause());
+          "the front (load balancer) cannot listen on " + text + ": " + bound.cause().getMessage(),
+          bound.cause());
     }
     var unused =
         bound

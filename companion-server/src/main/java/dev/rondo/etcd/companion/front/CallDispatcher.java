@@ -104,7 +104,7 @@ final class CallDispatcher extends ChannelInitializer<Http2StreamChannel> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       // The message may quote what the client has sent.
-      log.debug("a connection of the front failed: {}", cause.getClass().getName());
+      log.debug("a connection to the load balancer failed: {}", cause.getClass().getName());
       var unused = context.close();
     }
   }

@@ -83,7 +83,7 @@ final class CallForwarder {
     }
     trailers
         .setInt("grpc-status", Status.Code.UNAVAILABLE.value())
-        .set("grpc-message", "the front has no connection to a member for this call");
+        .set("grpc-message", "the load balancer has no connection to a member for this call");
     return new DefaultHttp2HeadersFrame(trailers, true);
   }
 
@@ -137,7 +137,7 @@ final class CallForwarder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      log.debug("a call through the front failed: {}", cause.getClass().getName());
+      log.debug("a call through the load balancer failed: {}", cause.getClass().getName());
       var unused = context.close();
     }
   }

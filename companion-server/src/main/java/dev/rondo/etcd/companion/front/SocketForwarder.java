@@ -80,7 +80,7 @@ final class SocketForwarder extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    log.debug("a connection through the front failed", cause);
+    log.debug("a connection through the load balancer failed", cause);
     reset(target);
     var unused = context.close();
   }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.http;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.text.UnitText;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -142,7 +143,7 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   }
 
   private static HttpReply malformed(Throwable cause) {
-    var tooLong = " longer than " + MAX_HEAD_BYTES + " bytes";
+    var tooLong = " longer than " + UnitText.size(MAX_HEAD_BYTES);
     if (cause instanceof TooLongHttpLineException) {
       return HttpReply.text(
           HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is" + tooLong);

@@ -86,7 +86,8 @@ public final class HttpApi implements RequestHandler {
       writer.send(
           HttpReply.text(
               HttpResponseStatus.FORBIDDEN,
-              "requests from web pages are refused, unless --cors names their origin"));
+              "requests from web pages are rejected unless their origin is allowed with --cors or"
+                  + " allowOrigins()"));
     }
   }
 

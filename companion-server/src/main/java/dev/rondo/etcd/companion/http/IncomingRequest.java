@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.http;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.engine.RequestLimits;
 import dev.rondo.etcd.companion.http.MemoryBudget.MemoryAccount;
+import dev.rondo.etcd.companion.text.UnitText;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -47,7 +48,7 @@ public final class IncomingRequest {
         GatewayErrors.reply(
             HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
             Status.RESOURCE_EXHAUSTED.withDescription(
-                "the request body is larger than " + limit + " bytes")));
+                "the request body is larger than " + UnitText.size(limit))));
   }
 
   /** Adds a part of the body, or returns why the request is refused. */

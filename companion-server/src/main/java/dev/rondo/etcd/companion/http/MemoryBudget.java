@@ -15,7 +15,7 @@ final class MemoryBudget {
       new MemoryBudget(Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / 8));
 
   static final Status NO_ROOM_FOR_REQUEST = exhausted("the request was not executed");
-  static final Status NO_ROOM_FOR_STREAM = exhausted("the stream ends");
+  static final Status NO_ROOM_FOR_STREAM = exhausted("the stream was closed");
   static final Status NO_ROOM_FOR_RESPONSE =
       exhausted("the request was executed, but its response is lost");
 

@@ -29,7 +29,8 @@ final class RequestTimeout {
 
   private static HttpReply late(String part) {
     return HttpReply.text(
-        HttpResponseStatus.REQUEST_TIMEOUT, part + " did not end within " + SECONDS + " s");
+        HttpResponseStatus.REQUEST_TIMEOUT,
+        part + " did not arrive completely within " + SECONDS + " s");
   }
 
   /** Starts the time, and replaces the task of an earlier start. */

@@ -95,7 +95,7 @@ record MemberTable(
     var members = MemberListResponse.newBuilder();
     var raised = AlarmResponse.newBuilder();
     if (!members.mergeDelimitedFrom(in) || !raised.mergeDelimitedFrom(in)) {
-      throw new EOFException("the table of members ends early");
+      throw new EOFException("the saved member table is truncated");
     }
     var alarms = noAlarms();
     alarms.addAll(raised.getAlarmsList());

@@ -61,7 +61,7 @@ final class GatedListener extends AbstractServerChannel {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | RuntimeException e) {
-        log.warn("cannot accept a connection at {}", localAddress(), e);
+        log.warn("cannot accept a connection at {}; retrying", localAddress(), e);
         LockSupport.parkNanos(RETRY_NANOS); // the process may be out of file descriptors
       } catch (OutOfMemoryError e) {
         LockSupport.parkNanos(RETRY_NANOS); // the cluster ends if the heap stays full

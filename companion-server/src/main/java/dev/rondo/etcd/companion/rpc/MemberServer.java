@@ -159,7 +159,7 @@ public final class MemberServer implements AutoCloseable {
       RequestLimits limits) {
     if (runningServer != null) {
       throw new IllegalStateException(
-          "the server of " + PortReservation.text(address()) + " runs already");
+          "the server at " + PortReservation.text(address()) + " is already running");
     }
     var gate = new FaultGate(loops);
     gate.delay(delay);
@@ -347,7 +347,7 @@ public final class MemberServer implements AutoCloseable {
   private RunningServer running() {
     if (runningServer == null) {
       throw new IllegalStateException(
-          "the server of " + PortReservation.text(address()) + " does not run");
+          "the server at " + PortReservation.text(address()) + " is not running");
     }
     return runningServer;
   }

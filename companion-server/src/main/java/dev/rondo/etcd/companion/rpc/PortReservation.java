@@ -69,7 +69,7 @@ final class PortReservation implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot give up " + text(address), e);
+      throw new UncheckedIOException("cannot release " + text(address), e);
     }
   }
 }

@@ -48,7 +48,10 @@ final class ReservedPorts {
       try {
         reserve(port);
       } catch (IllegalStateException e) {
-        log.warn("another process has taken the port of a stopped member", e);
+        log.warn(
+            "another process has taken the port of a stopped member; the member cannot restart"
+                + " until that port is free",
+            e);
       }
     }
   }

@@ -187,7 +187,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
   private static void refuseHash(StreamObserver<?> client) {
     client.onError(
         Status.UNIMPLEMENTED
-            .withDescription("the companion takes no bcrypt hashes: send the password")
+            .withDescription(
+                "the companion does not accept bcrypt hashes; send the password itself")
             .asRuntimeException());
   }
 

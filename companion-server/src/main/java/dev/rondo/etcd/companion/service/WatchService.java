@@ -100,7 +100,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public void fail(RuntimeException cause) {
       try {
         call.onError(cause);
-        LOG.warn("A watch stream ended because of an internal error", cause);
+        LOG.warn("a watch stream failed because of an internal error", cause);
       } catch (IllegalStateException e) {
         // The call was closed concurrently, which is why sending failed.
       }

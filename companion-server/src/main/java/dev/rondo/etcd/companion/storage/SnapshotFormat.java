@@ -77,7 +77,7 @@ final class SnapshotFormat {
     var checked = new CheckedInputStream(from, new CRC32C());
     var in = new DataInputStream(checked);
     if (in.readInt() != MAGIC) {
-      throw new IOException("not a saved store");
+      throw new IOException("the data is not a snapshot of the key-value store");
     }
     long floor = in.readLong();
     long revision = in.readLong();
@@ -142,6 +142,6 @@ final class SnapshotFormat {
   }
 
   private static IOException damaged() {
-    return new IOException("the saved store is damaged");
+    return new IOException("the snapshot of the key-value store is damaged");
   }
 }

@@ -21,7 +21,7 @@ final class ViewSaver implements Store.Saver {
   @Override
   public void writeTo(OutputStream to) throws IOException {
     if (closed.get()) {
-      throw new IllegalStateException("was already written or closed");
+      throw new IllegalStateException("the store snapshot has already been written or closed");
     }
     try (this) {
       SnapshotFormat.write(view, hashes.stream().map(Supplier::get).toList(), to);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.watch;
 
+import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 
 /**
@@ -22,10 +23,13 @@ public record WatchSettings(Duration progressInterval, int fragmentBytes) {
   public WatchSettings {
     if (progressInterval.compareTo(SHORTEST_INTERVAL) < 0) {
       throw new IllegalArgumentException(
-          "progressInterval must be at least " + SHORTEST_INTERVAL + ", was " + progressInterval);
+          "progressInterval must be at least %s, but was %s"
+              .formatted(
+                  UnitText.duration(SHORTEST_INTERVAL), UnitText.duration(progressInterval)));
     }
     if (fragmentBytes < 1) {
-      throw new IllegalArgumentException("fragmentBytes must be at least 1, was " + fragmentBytes);
+      throw new IllegalArgumentException(
+          "fragmentBytes must be at least 1, but was " + fragmentBytes);
     }
   }
 }

@@ -60,8 +60,12 @@ public final class Drill {
     var clients = phase.steadyClients(settings.pause());
     if (clients.size() < settings.clients()) {
       throw new IllegalStateException(
-          "%s of %s clients kept calling within --wait; watches and lease renewals do not count"
-              .formatted(clients.size(), settings.clients()));
+          "only "
+              + clients.size()
+              + " of "
+              + settings.clients()
+              + " clients sent requests steadily before --wait expired; have each client read or"
+              + " write several times a second (watches and lease renewals do not count)");
     }
     return clients;
   }

@@ -22,9 +22,10 @@ final class DrillReport {
 
   void printInvitation(boolean hasFront) {
     out.println();
-    out.println("The drill waits for your program. Let it read or write several times a second.");
+    out.println(
+        "The drill is waiting for your application. Have it read or write several times a second.");
     if (hasFront) {
-      out.println("Give it the address of the front, and none of the endpoints.");
+      out.println("Point your application only at the load balancer (\"front\" above).");
     }
   }
 
@@ -33,11 +34,11 @@ final class DrillReport {
       out.printf("  client %s   %s%n", i + 1, printable(clients.get(i)));
     }
     out.printf(
-        "A fault lasts %s. The limit is %s without a success, or for one call.%n",
+        "A fault lasts %s. A client fails if one call, or a gap between successes, exceeds %s.%n",
         seconds(settings.length()), seconds(settings.limit()));
     if (settings.faults().contains(DrillFault.FOLLOWER_SLOW)) {
       out.printf(
-          "A member that has been slow for %s may get %s%% of the calls of each method.%n",
+          "Once a member has been slow for %s, it may get at most %s%% of the calls per method.%n",
           seconds(settings.pause()), settings.maxSlowPercent());
     }
     if (settings.length().compareTo(settings.limit()) <= 0) {
@@ -85,8 +86,9 @@ final class DrillReport {
   void printSummary() {
     out.println();
     out.println(
-        "The server sees attempts. Your client may have retried one that failed, and may have");
-    out.println("failed calls that reached no member. Watches and lease renewals are not judged.");
+        "The drill counts attempts at the server. Your client may have retried a failed attempt,");
+    out.println("and calls that reached no member are not counted.");
+    out.println("Watches and lease renewals are not judged.");
     var names = failedFaults.stream().map(DrillFault::toString).toList();
     out.println(hasPassed() ? "PASSED" : "FAILED: " + String.join(",", names));
   }

@@ -103,7 +103,7 @@ final class LocalRpc implements RaftServerRpc {
       return reply.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while a peer was called");
+      throw new InterruptedIOException("interrupted while calling a peer");
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
     }

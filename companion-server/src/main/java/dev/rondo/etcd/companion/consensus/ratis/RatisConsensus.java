@@ -148,7 +148,7 @@ public final class RatisConsensus implements Consensus {
   public CompletableFuture<Void> propose(ByteString entry) {
     if (entry.isEmpty() || entry.size() > MAX_ENTRY_BYTES) {
       throw new IllegalArgumentException(
-          "an entry must have 1 to " + MAX_ENTRY_BYTES + " bytes, had " + entry.size());
+          "an entry must have 1 to " + MAX_ENTRY_BYTES + " bytes, but had " + entry.size());
     }
     long leader = leadership().leader();
     if (leader == KnownLeader.NONE) {
@@ -331,7 +331,7 @@ public final class RatisConsensus implements Consensus {
             clientId, server.getId(), groupId, CallId.getAndIncrement(), arguments);
     var reply = requestLeader(() -> server.setConfigurationAsync(request));
     return RatisReplies.replied(
-        reply, RatisReplies.refusal("the change of members", reply.isDone()));
+        reply, RatisReplies.refusal("the membership change", reply.isDone()));
   }
 
   @Override
@@ -350,7 +350,7 @@ public final class RatisConsensus implements Consensus {
             timeout.toMillis());
     var reply = requestLeader(() -> server.transferLeadershipAsync(request));
     return RatisReplies.replied(
-        reply, RatisReplies.refusal("the transfer of leadership", reply.isDone()));
+        reply, RatisReplies.refusal("the leadership transfer", reply.isDone()));
   }
 
   private void leadershipChanged(KnownLeader now) {
@@ -423,7 +423,7 @@ public final class RatisConsensus implements Consensus {
   /** Ratis ends by itself when the member was removed, and after an error that it only logs. */
   void serverEnded() {
     if (configuration().contains(settings.member())) {
-      var failure = new IllegalStateException("the consensus of a member has ended");
+      var failure = new IllegalStateException("a member's Raft server has stopped unexpectedly");
       var unused = leadershipMonitor.later(REMOVAL_TIME, () -> machine.failed(failure));
     }
   }

@@ -131,6 +131,8 @@ final class RatisInternals {
 
   private static IllegalStateException otherVersion(ReflectiveOperationException cause) {
     return new IllegalStateException(
-        "the companion needs the version of Apache Ratis that its POM names", cause);
+        "the companion works only with the Apache Ratis version that its POM declares; do not"
+            + " override that version",
+        cause);
   }
 }

@@ -41,7 +41,7 @@ final class RatisProposal implements Message {
     }
     return cause instanceof ResourceUnavailableException
         ? new NotProposedException(
-            NotProposedReason.BUSY, "too many entries wait at the leader", cause)
+            NotProposedReason.BUSY, "the leader has too many pending entries", cause)
         : new NotProposedException(
             NotProposedReason.NOT_LEADER, "the member is not the leader", cause);
   }

@@ -62,7 +62,7 @@ final class RatisReplies {
       if (atOnce || cause instanceof ReconfigurationTimeoutException) {
         return new NotProposedException(
             isNotLeading(cause) ? NotProposedReason.NOT_LEADER : NotProposedReason.REFUSED,
-            what + " was refused: " + cause.getMessage(),
+            what + " was rejected: " + cause.getMessage(),
             cause);
       }
       return new ProposalOutcomeUnknownException("the outcome of " + what + " is unknown", cause);

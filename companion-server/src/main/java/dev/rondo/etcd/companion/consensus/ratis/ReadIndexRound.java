@@ -55,7 +55,8 @@ final class ReadIndexRound {
       result.complete(index);
     } else if (!quorums.agree(voter -> !unresponsive.contains(voter))) {
       result.completeExceptionally(
-          new NotConfirmedException("no majority confirms the leadership", null));
+          new NotConfirmedException(
+              "no majority has confirmed that this member is still the leader", null));
     }
   }
 }

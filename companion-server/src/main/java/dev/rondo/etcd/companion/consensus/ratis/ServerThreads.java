@@ -45,7 +45,7 @@ final class ServerThreads {
       thread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while a member started", e);
+      throw new IOException("interrupted while starting a member", e);
     }
     thread.check();
   }
@@ -132,7 +132,7 @@ final class ServerThreads {
 
     void check() throws IOException {
       if (failure != null) {
-        throw new IOException("a server of the consensus failed", failure);
+        throw new IOException("a member's Raft server failed", failure);
       }
     }
   }
