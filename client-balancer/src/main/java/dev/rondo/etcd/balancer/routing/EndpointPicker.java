@@ -24,12 +24,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks a connected endpoint for each attempt. A change of the connected endpoints requires a new
- * picker. Thread-safe.
+ * The gRPC picker that chooses a connection for each attempt. Among the {@link PickTargets} that
+ * can serve the attempt, it prefers healthy members that know the attempt's authentication token,
+ * have a free HTTP/2 stream and are not slow. A {@link PickStrategy} makes the final choice. The
+ * targets are fixed, so a new picker is needed whenever they change. Thread-safe.
  *
- * <p>Retries do not advance the round-robin cursor. Otherwise, calls that are all retried alike
- * would keep in step with the cursor and all start at the same endpoint. A retry uses one of the
- * other endpoints at random, so that the load of a failing endpoint is spread over all of them.
+ * <p>Retries do not advance the round-robin cursor. If they did, calls that each need the same
+ * number of retries could move the cursor by a full cycle, so that every call would start at the
+ * same endpoint. A retry instead goes to one of the other endpoints at random, which spreads the
+ * load of a failing endpoint over all of them.
  */
 public final class EndpointPicker extends SubchannelPicker {
   private final PickTargets targets;
@@ -45,12 +48,14 @@ public final class EndpointPicker extends SubchannelPicker {
    * Creates a picker.
    *
    * @param targets the connections that attempts may use
-   * @param failures why the other endpoints cannot be reached, for those where an attempt has
-   *     failed
+   * @param failures the reason for each endpoint that is not connected because an attempt to
+   *     connect has failed
    * @param isOutage whether no endpoint can be reached
-   * @param misconfiguration why waiting for an endpoint is in vain; null if it is not
-   * @param strategies how to choose among the connections; shared by all pickers of one channel
-   * @param onHeld runs when the first call has to wait for the next picker
+   * @param misconfiguration the configuration error that makes waiting for a connection pointless,
+   *     or null if there is none
+   * @param strategies how to choose among suitable connections; shared by all pickers of one
+   *     channel
+   * @param onHeld runs the first time that this picker makes a call wait for lack of a connection
    */
   public EndpointPicker(
       PickTargets targets,
@@ -69,7 +74,7 @@ public final class EndpointPicker extends SubchannelPicker {
     this.onHeld = onHeld;
   }
 
-  /** Returns whether this picker has let a call wait for the next one. */
+  /** Returns whether this picker has made a call wait for lack of a suitable connection. */
   public boolean hasHeldCall() {
     return hasHeldCall.get();
   }
@@ -98,7 +103,12 @@ public final class EndpointPicker extends SubchannelPicker {
     return pick(attempt, suitable);
   }
 
-  /** Prefers members that know the token, even if they have to forward a write to the leader. */
+  /**
+   * Returns the connections whose members are expected to know {@code token} and are not avoided.
+   * If no member in {@code suitable} qualifies, other voting members are used, even though they
+   * have to forward a write to the leader. If none of those qualifies either, returns {@code
+   * suitable}.
+   */
   private List<EndpointConnection> knowing(
       Token token, List<EndpointConnection> suitable, PickRequest request) {
     Predicate<EndpointConnection> isPreferred =
@@ -112,7 +122,11 @@ public final class EndpointPicker extends SubchannelPicker {
         .orElse(suitable);
   }
 
-  /** Picks for a call that an interceptor has made, or a probe whose options it has dropped. */
+  /**
+   * Picks a connection for a call whose options contain neither an attempt nor a probe. Either an
+   * interceptor has made that call itself, or the call is a probe whose options an interceptor has
+   * dropped.
+   */
   private PickResult pickForUnknown() {
     List<EndpointConnection> connections = sound(targets.voters());
     return connections.isEmpty()
@@ -124,7 +138,7 @@ public final class EndpointPicker extends SubchannelPicker {
     EndpointConnection source = attempt.streamSource();
     if (source != null) {
       if (connections.contains(source)) {
-        return source.pick(attempt); // it keeps its place in the queue for a stream
+        return source.pick(attempt); // the attempt keeps its place in the queue for a permit
       }
       attempt.leaveStreamSource();
     }
@@ -133,12 +147,12 @@ public final class EndpointPicker extends SubchannelPicker {
 
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
     if (connections.size() == 1) {
-      return connections.get(0); // as for most writes
+      return connections.get(0); // the usual case for writes
     }
     if (attempt.kind() == CallAttempt.Kind.STREAM) {
       for (EndpointConnection connection : connections) {
         if (connection.hasWatches() && !connection.isFullFor(attempt)) {
-          return connection; // streams stay together, so that one heartbeat serves them all
+          return connection; // keep streams together, so that one heartbeat covers them all
         }
       }
     }
@@ -159,9 +173,15 @@ public final class EndpointPicker extends SubchannelPicker {
   }
 
   /**
-   * A retry goes to a member that has not failed it, even if only one that has is sound: the others
-   * may just have seen no leader a moment ago. But it would have to leave one that is overtaken. A
-   * corrupt member may still be the leader, which alone can hand over the leadership.
+   * Returns the best connections among those that can serve the attempt. For a first attempt, these
+   * are normally the connections to healthy members.
+   *
+   * <p>A retry prefers members at which the call has not failed yet, even if the only healthy
+   * member is one at which it has failed. The other members may count as unhealthy only because
+   * they had no leader a moment ago. {@linkplain RoutingRules#isOvertaken Overtaken} members are
+   * the exception, because the retry would have to fail over from them again. A corrupt member
+   * counts as overtaken, but stays eligible for calls that need the leader: it may still be the
+   * leader, and only the leader can transfer the leadership.
    */
   private List<EndpointConnection> preferred(RequiredMember requiredMember, PickRequest request) {
     List<EndpointConnection> connections = targets.of(requiredMember);
@@ -178,7 +198,7 @@ public final class EndpointPicker extends SubchannelPicker {
     return sound(prefer(current, connection -> !request.avoided().contains(connection.member())));
   }
 
-  /** Returns the connections to sound members, or all if none is. */
+  /** Returns the connections to healthy members, or all connections if no member is healthy. */
   private static List<EndpointConnection> sound(List<EndpointConnection> connections) {
     return prefer(connections, connection -> RoutingRules.isSound(connection.health().verdict()));
   }
@@ -192,22 +212,23 @@ public final class EndpointPicker extends SubchannelPicker {
         return matching.isEmpty() ? connections : matching;
       }
     }
-    return connections; // the usual case, without a copy
+    return connections; // the usual case, which needs no copy of the list
   }
 
-  /** Returns the oldest connection that a pinned call may use, if there is one. */
+  /** Returns a list with the oldest connection that a pinned call may use, or an empty list. */
   private List<EndpointConnection> only(Pin pinned) {
     return targets.all().stream().filter(each -> pinned.allows(each.member())).limit(1).toList();
   }
 
   /**
-   * Returns the pick result for a call that no connection can take. It waits for the next picker,
-   * or for its deadline. But a call that may only use one endpoint fails immediately if an attempt
-   * to connect there has failed.
+   * Returns the pick result for a call that has no suitable connection. Normally the call waits for
+   * the next picker, or until its deadline. A call that is pinned to one endpoint instead fails
+   * immediately if an attempt to connect to that endpoint has failed.
    *
-   * <p>While the endpoints are misconfigured, each failure to connect brings a new picker. A call
-   * waits for one of them, so that it does not fail for an outdated reason, and a caller that
-   * retries does not spin.
+   * <p>While the endpoints are misconfigured, each failed attempt to connect produces a new picker.
+   * A call then waits for one new picker before it fails with the configuration error. This ensures
+   * that the error is not outdated, and that an application that retries without a backoff does not
+   * spin.
    */
   private PickResult none(CallAttempt attempt) {
     Pin pin = attempt.request().pinned();

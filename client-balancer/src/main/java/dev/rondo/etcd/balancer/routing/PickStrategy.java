@@ -10,10 +10,13 @@ import java.util.random.RandomGenerator;
 /** Chooses one of several suitable connections. Thread-safe. */
 @FunctionalInterface
 public interface PickStrategy {
-  /** Returns one of {@code connections}, of which there is at least one. */
+  /** Returns one of {@code connections}, which must not be empty. */
   EndpointConnection choose(List<EndpointConnection> connections);
 
-  /** Returns a new strategy for a policy. {@link PickTargets} says which connections take part. */
+  /**
+   * Returns a new strategy for a pick policy. Several policies share a strategy, and differ in
+   * which connections {@link PickTargets} offers to it.
+   */
   static PickStrategy of(PickPolicy policy, Scheduler scheduler) {
     return switch (policy) {
       case LEAST_BUSY -> leastBusyOfTwo(scheduler);
@@ -23,8 +26,8 @@ public interface PickStrategy {
 
   /**
    * Returns a round-robin strategy. All pickers of a channel share its cursor, so that a new picker
-   * does not favour the first connection. It starts at random, so that the copies of a service do
-   * not all watch the same member.
+   * does not favour the first connection. The cursor starts at a random position, so that the
+   * instances of an application do not all send their watches to the same member.
    */
   static PickStrategy roundRobin(Scheduler scheduler) {
     AtomicInteger cursor = new AtomicInteger(scheduler.random().nextInt());

@@ -7,14 +7,17 @@ import dev.rondo.etcd.balancer.transport.RequiredMember;
 import java.util.List;
 
 /**
- * The connected endpoints, by purpose. A corrupt member gets reads and streams only if no other
- * member is connected. It may get writes, which etcd rejects on every member during the alarm.
+ * The connections that each kind of request may use, according to the pick policy and the members'
+ * verdicts. A member with a {@code CORRUPT} alarm gets reads and streams only if no other member is
+ * connected. It may get writes, because etcd rejects writes on every member while the alarm is
+ * active.
  *
- * @param leader for writes; empty while these wait for a leader
- * @param quorum for linearizable reads; empty while these wait for a leader
- * @param voters for streams
- * @param readers for requests that every member serves alone
- * @param all for requests that are pinned to one member
+ * @param leader the connections for writes; empty while writes have to wait for a leader
+ * @param quorum the connections for linearizable reads; empty while these reads have to wait for a
+ *     leader
+ * @param voters the connections for streams, and for other requests that need a voting member
+ * @param readers the connections for requests that every member serves locally, even a learner
+ * @param all the connections for requests that are pinned to one endpoint or member
  */
 public record PickTargets(
     List<EndpointConnection> leader,
@@ -22,7 +25,7 @@ public record PickTargets(
     List<EndpointConnection> voters,
     List<EndpointConnection> readers,
     List<EndpointConnection> all) {
-  /** The targets while all calls wait. */
+  /** No targets at all, so that every call waits. */
   public static final PickTargets NONE =
       new PickTargets(List.of(), List.of(), List.of(), List.of(), List.of());
 
@@ -35,9 +38,12 @@ public record PickTargets(
   }
 
   /**
-   * Returns the targets by a policy and by the verdicts about the members.
+   * Computes the targets from the pick policy and the members' current verdicts.
    *
-   * @param leaders the voters that may be the leader, or forward to it
+   * @param connected the connections to all members, including learners
+   * @param voters the connections to voting members
+   * @param leaders the connections for requests that should go to the leader: only the leader's,
+   *     those of voting members that can forward to the leader, or none if such requests must wait
    */
   public static PickTargets of(
       PickPolicy policy,
@@ -46,7 +52,7 @@ public record PickTargets(
       List<EndpointConnection> leaders) {
     List<EndpointConnection> all = usable(connected);
     List<EndpointConnection> readers = usable(preferIntact(connected));
-    // if there are only learners, use them: they refuse the calls with a clear error
+    // If only learners are connected, use them: they reject the calls with a clear error.
     List<EndpointConnection> voting = voters.isEmpty() ? readers : usable(preferIntact(voters));
     List<EndpointConnection> leader = voters.isEmpty() ? readers : forWrites(leaders, voters);
     List<EndpointConnection> anyVoter = voters.isEmpty() ? readers : usable(voters);
@@ -72,8 +78,10 @@ public record PickTargets(
   }
 
   /**
-   * Followers can serve reads in place of a leader that is behind or corrupt, but not of a leader
-   * that is silent.
+   * Returns whether, with the policy {@code LEADER_FIRST}, linearizable reads should go to all
+   * voting members instead of the leader. Followers can serve these reads in place of a lagging or
+   * corrupt leader. They cannot do so for a silent leader, because they have to check with the
+   * leader first.
    */
   private static boolean isUnfitForReads(List<EndpointConnection> leaders) {
     return usable(leaders).stream()
@@ -98,7 +106,7 @@ public record PickTargets(
     };
   }
 
-  /** Returns the verdicts about the members that can serve an attempt. */
+  /** Returns the verdicts of the members that can serve an attempt. */
   public List<MemberVerdict> verdicts(RequiredMember requiredMember) {
     return of(requiredMember).stream().map(PickTargets::verdict).toList();
   }

@@ -4,42 +4,60 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import java.util.Collection;
 
 /**
- * Says what each verdict means for attempts: where they may start, and whether they have to leave.
- * It has no clock and no state.
+ * Defines what each verdict means for traffic: whether new attempts may start at a member, and
+ * whether attempts that are waiting there must fail over. The rules are pure functions, with no
+ * clock and no state. {@code ARCHITECTURE.md} shows them as a table.
  */
 public final class RoutingRules {
   /**
-   * What waits at a member. The more a move costs, or the less it helps, the more proof it needs.
+   * The kinds of traffic that can be waiting at a member. The more a failover costs, or the less it
+   * helps, the more evidence it needs.
    */
   public enum Traffic {
-    /** A call that may be retried, and that its member may answer although it is behind. */
+    /**
+     * A retryable call that even a lagging member may still answer, such as a serializable read. It
+     * fails over only from a {@code SILENT} member.
+     */
     CALL,
-    /** A linearizable read, which waits for its member to catch up, or any very late call. */
+    /**
+     * A linearizable read, which cannot complete until its member has caught up, or any call that
+     * has waited far longer than usual.
+     */
     STUCK_CALL,
-    /** Watches, or renewals at a member that does not lead. */
+    /** A watch stream, or a lease renewal stream at a member other than the leader. */
     STREAM
   }
 
   private RoutingRules() {}
 
-  /** Returns whether attempts may start at a member. If none allows that, they wait. */
+  /**
+   * Returns whether new attempts may start at a member with this verdict. If no member qualifies,
+   * attempts wait.
+   */
   public static boolean mayStart(MemberVerdict verdict) {
     return verdict != MemberVerdict.SILENT && verdict != MemberVerdict.NOT_CONNECTED;
   }
 
-  /** Returns whether attempts prefer a member to those for which this is false. */
+  /**
+   * Returns whether a member with this verdict counts as healthy, which includes {@code SLOW}. New
+   * attempts prefer healthy members to all others.
+   */
   public static boolean isSound(MemberVerdict verdict) {
     return verdict == MemberVerdict.HEALTHY || verdict == MemberVerdict.SLOW;
   }
 
-  /** Returns whether writes wait for another leader. Each would wait for 7 s at this one. */
+  /**
+   * Returns whether new writes must wait in the client while the leader has this verdict. Such a
+   * leader may be unable to commit, so each write would hang there until etcd's timeout of 7 s.
+   */
   static boolean holdsWritesBack(MemberVerdict ofLeader) {
     return ofLeader == MemberVerdict.NO_QUORUM || ofLeader == MemberVerdict.ISOLATED;
   }
 
   /**
-   * Returns whether the verdict rests on a comparison that another member has won, or on a {@code
-   * CORRUPT} alarm.
+   * Returns whether a member with this verdict is <em>overtaken</em>, which means that other
+   * members have been shown to do better, so that a failover would help. A member with a {@code
+   * CORRUPT} alarm is included, because it gets the verdict {@code BEHIND}.
    */
   public static boolean isOvertaken(MemberVerdict verdict) {
     return switch (verdict) {
@@ -49,9 +67,13 @@ public final class RoutingRules {
   }
 
   /**
-   * Returns whether an attempt has to leave its member.
+   * Returns whether an attempt that is waiting at a member must fail over. A call at a {@code
+   * SILENT} member fails over if any other member accepts attempts. Apart from that, only streams
+   * and stuck calls fail over, and only from an {@linkplain #isOvertaken overtaken} member to a
+   * healthy one.
    *
-   * @param elsewhere the verdicts about the members that would get it instead
+   * @param here the verdict of the attempt's current member
+   * @param elsewhere the verdicts of the members that could serve the attempt instead
    */
   public static boolean mustLeave(
       Traffic traffic, MemberVerdict here, Collection<MemberVerdict> elsewhere) {

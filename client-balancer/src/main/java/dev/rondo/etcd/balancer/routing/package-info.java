@@ -1,16 +1,20 @@
 /**
- * Where an attempt goes, and when it has to leave: {@code RoutingRules} has the table. Not for
- * users.
+ * Chooses a member for each request, and defines when a waiting request must fail over to another
+ * member. This package is internal.
  *
- * <p>{@link dev.rondo.etcd.balancer.routing.EndpointPicker} is gRPC's picker; it uses a {@link
- * dev.rondo.etcd.balancer.routing.PickStrategy} to choose among the connections.
+ * <p>Start with {@code RoutingRules}, which says what each verdict (the client's assessment of a
+ * member's health) means for traffic. {@code PickTargets} uses those rules to list the connections
+ * that each kind of request may use. {@link dev.rondo.etcd.balancer.routing.EndpointPicker} is the
+ * gRPC picker, and chooses among those connections with a {@link
+ * dev.rondo.etcd.balancer.routing.PickStrategy}.
  *
  * <ul>
- *   <li>Why does a call wait? No suitable endpoint is connected, or the server limits the streams;
- *       see {@code docs/decisions/connections.md}.
- *   <li>A new {@code PickPolicy} needs {@code PickStrategy.of}, and {@code PickTargets.of}, which
- *       says which endpoints take part. Retries go to a random endpoint. Tests: {@code SpreadTest},
- *       {@code MemberIdentificationTest}.
+ *   <li>Why does a call wait? Either no suitable member is connected, or the server's limit on
+ *       concurrent streams has been reached. See {@code docs/decisions/connections.md}.
+ *   <li>How do I add a {@code PickPolicy}? Add it to {@code PickTargets.of}, which decides which
+ *       connections are eligible, and to {@code PickStrategy.of}, which decides how to choose among
+ *       them. Retries bypass the strategy and go to a random eligible connection. The tests are
+ *       {@code SpreadTest} and {@code MemberIdentificationTest}.
  * </ul>
  */
 @NullMarked

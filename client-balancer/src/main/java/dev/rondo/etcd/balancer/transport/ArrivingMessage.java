@@ -4,12 +4,13 @@ import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
- * The progress of a message that arrives in parts. The event loop reports, and any thread reads.
- * Most reports change nothing, and then cost no volatile write.
+ * Tracks a response that arrives in several parts, so that the client can tell a slow transfer from
+ * a member that has stopped sending. The event loop reports each part, and any thread may read the
+ * state. Times are recorded in ticks, so most reports change nothing and need no volatile write.
  */
 final class ArrivingMessage {
   private final TickClock clock;
-  private volatile int begunAt = -1; // in ticks; -1 between two messages
+  private volatile int begunAt = -1; // in ticks; -1 while no message is arriving
   private volatile int lastPartAt;
 
   ArrivingMessage(TickClock clock) {
@@ -38,7 +39,10 @@ final class ArrivingMessage {
     return begunAt >= 0;
   }
 
-  /** Returns whether it has been arriving for this long, and has not got stuck. */
+  /**
+   * Returns whether the message has been arriving for at least {@code time} nanoseconds and is
+   * still making progress (see {@link Limits#stuckMessage}).
+   */
   boolean hasLasted(long time) {
     int since = begunAt;
     long total = clock.since(since);

@@ -18,29 +18,36 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt in flight on one connection. As the tracer of its stream, it learns from gRPC whether
- * the request has left this process, and when data arrives. It reports that to the {@link
- * MemberHealth}.
+ * The HTTP/2 stream of a {@link CallAttempt} that is in flight on one connection. This class is the
+ * stream's gRPC tracer, so it learns whether the request has left this process, and when response
+ * data arrives. The first fact decides whether a failed write can safely be retried. The second is
+ * reported to the connection's {@link MemberHealth} as evidence that the member is alive.
  *
  * <p>gRPC calls the tracer methods on the transport's event loop. Other threads may read the
- * recorded values at any time.
+ * recorded values at any time. Durations are in nanoseconds.
  */
 public final class AttemptStream extends ClientStreamTracer {
-  /** How far an attempt has come on its way to the server. */
+  /** How far an attempt has got, which determines whether the server may have processed it. */
   public enum Progress {
-    /** No transport has it, so none of its bytes were sent, however the call ends. */
+    /**
+     * The attempt has not been handed to a gRPC transport. None of its bytes have been sent,
+     * whatever status the call ends with.
+     */
     NOT_STARTED,
     /**
-     * A transport has it, but has not written its headers. If the transport itself ends the call,
-     * the server has not seen it. One that the client cancels may still be in the transport's
-     * queue.
+     * A transport has the attempt, but has not written its headers yet. If the transport fails the
+     * call at this stage, the server has not seen the request. If the client cancels the call,
+     * there is no such guarantee, because the request may still be in the transport's write queue.
      */
     STARTED,
     /** The headers were written to the socket. */
     SENT,
     /** The server has sent headers or trailers. */
     ANSWERED,
-    /** The server has refused the stream, which guarantees that it did not process the request. */
+    /**
+     * The server has refused the HTTP/2 stream, which guarantees that it did not process the
+     * request.
+     */
     REFUSED
   }
 
@@ -56,14 +63,15 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile Progress progress = Progress.STARTED;
   private volatile boolean hasRequest;
   private volatile boolean hasResponse;
-  private volatile long requestBytes; // 0 once they no longer count as on their way
+  private volatile long requestBytes; // 0 once the request no longer counts as in transit
   private volatile Uploads.@Nullable Upload upload; // null unless the request is large
-  private volatile long allowance; // for its request and the uploads ahead of that
-  private volatile int openSince = -1; // the oldest request of a stream since its last message
-  private boolean hasTrailers; // used on the event loop
-  private int evictions; // used in the synchronization context
-  private int copies; // likewise
-  private long staysUntil; // likewise; the age at which a planned move is enforced
+  private volatile long allowance; // extra time to upload this and earlier requests
+  private volatile int openSince = -1; // in ticks; see openFor()
+  private boolean hasTrailers; // confined to the event loop
+  private int evictions; // confined to gRPC's synchronization context
+  private int copies; // confined to gRPC's synchronization context
+  // The age at which a planned failover is enforced. Confined to gRPC's synchronization context.
+  private long staysUntil;
 
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
@@ -72,7 +80,8 @@ public final class AttemptStream extends ClientStreamTracer {
     this.clock = health.clock();
     this.message = new ArrivingMessage(clock);
     this.number = number;
-    this.startTerm = Math.max(connection.term(), attempt.knownTerm()); // an idle one is outdated
+    // The connection's own Raft term may be outdated if the connection has been idle.
+    this.startTerm = Math.max(connection.term(), attempt.knownTerm());
     this.start = clock.now();
     this.startNanos = clock.nanoTime();
   }
@@ -85,7 +94,7 @@ public final class AttemptStream extends ClientStreamTracer {
     return attempt.kind();
   }
 
-  /** Returns the place of this stream among those of its connection. */
+  /** Returns the sequence number of this stream on its connection, starting at 1. */
   int number() {
     return number;
   }
@@ -94,12 +103,15 @@ public final class AttemptStream extends ClientStreamTracer {
     return connection;
   }
 
-  /** Returns when the attempt was handed to its endpoint. */
+  /** Returns the clock's {@code nanoTime} at which the attempt was handed to its connection. */
   public long startNanos() {
     return startNanos;
   }
 
-  /** Returns whether the monitor has to look here again, although the member may owe nothing. */
+  /**
+   * Returns whether the monitor must check this attempt again at the next tick, even if the member
+   * has no response outstanding.
+   */
   boolean needsTicks() {
     return message.isIncomplete()
         || attempt.evictionReason() != null
@@ -137,17 +149,28 @@ public final class AttemptStream extends ClientStreamTracer {
     return progress;
   }
 
-  /** Returns the time in the ticks since the attempt was handed to its endpoint. */
+  /**
+   * Returns the time since the attempt was handed to its connection. The time is counted in whole
+   * ticks, and returned in nanoseconds.
+   */
   public long age() {
     return clock.since(start);
   }
 
-  /** Returns the time since the request should have arrived; negative before that. */
+  /**
+   * Returns how long the attempt has been waiting, not counting the extra time for uploading its
+   * request and the large requests ahead of it. The result is negative while the request may still
+   * be in transit.
+   */
   public long waited() {
     return age() - allowance;
   }
 
-  /** As {@link #waited}, with later uploads. They slow a request down, while probes get past. */
+  /**
+   * Returns {@link #waited}, but also deducts the extra time for large requests that were sent
+   * after this one. Those uploads can slow this request down while probes still get through, so an
+   * answered probe does not prove that this request has arrived.
+   */
   public long waitedAfterAllUploads() {
     Uploads uploads = health.signs().uploads();
     return uploads.hasArrived(startNanos, upload)
@@ -155,7 +178,10 @@ public final class AttemptStream extends ClientStreamTracer {
         : Math.min(waited(), age() - uploads.allowance());
   }
 
-  /** Returns whether the member has shown a later Raft term since the attempt began. */
+  /**
+   * Returns whether a response on this connection has reported a higher Raft term than was known
+   * when the attempt began, which indicates an etcd election.
+   */
   public boolean hasMetElection() {
     return connection.term() > startTerm;
   }
@@ -165,20 +191,30 @@ public final class AttemptStream extends ClientStreamTracer {
     return hasRequest && !hasResponse;
   }
 
-  /** Returns whether etcd may not have got past the token of this attempt. */
+  /**
+   * Returns whether the attempt may be hanging because of its authentication token. A simple token
+   * (etcd's default kind) contains a Raft index, and etcd does not answer until the member has
+   * reached that index. With a token from before a restore, the request can therefore hang.
+   */
   private boolean mayWaitForToken() {
     Token token = attempt.token();
     return token != null && token.isSimple() && isUnanswered();
   }
 
-  /** Returns the token of this attempt if that is late, and may wait for it; or else null. */
+  /**
+   * Returns this attempt's token if the attempt is overdue and the token may be the cause, and null
+   * otherwise.
+   */
   public @Nullable Token awaitedToken() {
     return mayWaitForToken() && age() >= Limits.ProbeLimits.TOKEN_CHECK_DELAY
         ? attempt.token()
         : null;
   }
 
-  /** Gives this request, and those behind it, no more time for its upload. */
+  /**
+   * Cancels the extra time that this request's upload gives to the request itself and to the
+   * requests queued behind it.
+   */
   void endAllowance() {
     allowance = 0;
     endUpload(/* isAnswered= */ false);
@@ -192,7 +228,11 @@ public final class AttemptStream extends ClientStreamTracer {
     }
   }
 
-  /** Returns whether this is a read that another endpoint may serve, with no response arriving. */
+  /**
+   * Returns whether this attempt can fail over: it is safe to repeat ({@link
+   * CallAttempt.Kind#READ}), is not pinned to one member, and is not currently receiving its
+   * response.
+   */
   public boolean mayMove() {
     return kind() == CallAttempt.Kind.READ
         && attempt.request().pinned() == null
@@ -208,7 +248,10 @@ public final class AttemptStream extends ClientStreamTracer {
     return attempt.isWrite();
   }
 
-  /** Returns whether this read may be copied, and has had no response since before this time. */
+  /**
+   * Returns whether this is a read on {@code path} that may be hedged, that started no later than
+   * {@code nanoTime}, and that is still unanswered.
+   */
   public boolean isReadWaitingSince(ReadPath path, long nanoTime) {
     return attempt.hedge() != null
         && nanoTime - startNanos >= 0
@@ -216,7 +259,7 @@ public final class AttemptStream extends ClientStreamTracer {
         && attempt.request().requiredMember().path() == path;
   }
 
-  /** Returns how many copies of this read were sent. */
+  /** Returns how many hedged copies of this read have been sent. */
   public int copies() {
     return copies;
   }
@@ -225,22 +268,28 @@ public final class AttemptStream extends ClientStreamTracer {
     copies++;
   }
 
-  /** Returns whether the attempt was told to end. */
+  /** Returns whether {@link #evict} has been called. The attempt may still be in flight. */
   public boolean isEvicted() {
     return evictions > 0;
   }
 
-  /** Returns whether a message has begun to arrive, and its rest is missing. */
+  /** Returns whether a response message has begun to arrive but is not complete yet. */
   public boolean hasIncompleteMessage() {
     return message.isIncomplete();
   }
 
-  /** Returns whether a message has been arriving for this long, and has not got stuck. */
+  /**
+   * Returns whether a response message has been arriving for at least {@code time}, and is still
+   * making progress.
+   */
   boolean isReceivingFor(long time) {
     return message.hasLasted(time);
   }
 
-  /** Lets the owner of a long-lived stream choose when it is evicted, within a short time. */
+  /**
+   * Starts a planned failover if this is a long-lived stream. The stream's owner gets up to {@link
+   * MoveLimits#PLANNED_MOVE} to prepare, and chooses when within that time the stream is evicted.
+   */
   void planMove(Status why) {
     MonitoredStream stream = attempt.monitoredStream();
     if (stream != null) {
@@ -250,8 +299,9 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   /**
-   * Moves a stream whose connection stays open. Its owner first gets the time of a planned move.
-   * Called at each tick until the stream has ended.
+   * Forces a long-lived stream to fail over although its connection stays open. The first call
+   * starts a {@linkplain #planMove planned failover}, and a later call evicts the stream once the
+   * owner's time is up. Must be called at each tick until the stream has ended.
    */
   public void leave(Status why) {
     if (staysUntil == 0) {
@@ -266,8 +316,11 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   /**
-   * Evicts the attempt. Called again at each tick while it is in flight. If gRPC has not ended it
-   * in time, its event loop has ended or is blocked.
+   * Evicts the attempt, which means cancelling it so that the call can be retried on another
+   * member. The monitor calls this method again at each tick while the attempt is still in flight.
+   * If gRPC has not closed the attempt within {@link MoveLimits#EVICTION}, the event loop must have
+   * terminated or be blocked. This method then fails the attempt directly, and reports the broken
+   * event loop.
    */
   public void evict(Status why) {
     if (++evictions * TICK <= MoveLimits.EVICTION) {
@@ -278,15 +331,16 @@ public final class AttemptStream extends ClientStreamTracer {
     }
   }
 
-  /** Ends the attempt without gRPC. */
+  /** Fails the attempt directly, without waiting for gRPC to close it. */
   void end(Status why) {
     attempt.end(why);
     remove();
   }
 
   /**
-   * Stops counting the attempt as in flight. If a call is cancelled just as it leaves gRPC's queue,
-   * gRPC creates its stream and never closes it.
+   * Stops counting the attempt as in flight. This is also called when the call ends, because {@link
+   * #streamClosed} is not enough: if a call is cancelled just as it leaves gRPC's queue, gRPC
+   * creates its stream and never closes it.
    */
   void remove() {
     connection.remove(this);
@@ -313,7 +367,7 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void outboundWireSize(long bytes) {
     if (hasRequest) {
-      return; // the requests of a long-lived stream are small
+      return; // only long-lived streams send further requests, and those are small
     }
     if (bytes > UploadLimits.MAX_SMALL_BYTES) {
       upload = health.signs().uploads().start(bytes);
@@ -321,7 +375,7 @@ public final class AttemptStream extends ClientStreamTracer {
     allowance = health.signs().uploads().allowance();
     requestBytes = bytes;
     hasRequest = true;
-    if (upload != null && !connection.contains(this)) { // it was removed meanwhile
+    if (upload != null && !connection.contains(this)) { // the attempt has already been removed
       endAllowance();
     }
   }
@@ -403,7 +457,11 @@ public final class AttemptStream extends ClientStreamTracer {
     }
   }
 
-  /** Returns for how long a request of a long-lived stream has been open; -1 if none is. */
+  /**
+   * Returns how long a long-lived stream has been waiting for a response, counted from the first
+   * request that it sent after the last message that it received. Returns -1 if there is no such
+   * request.
+   */
   public long openFor() {
     int since = openSince;
     return since < 0 ? -1 : clock.since(since);

@@ -14,34 +14,55 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a call. It travels in gRPC's call options, tells the picker which endpoints it may
- * use, and can be withdrawn or evicted. What happens on the wire is in its {@link AttemptStream}.
- * Safe for use by many threads.
+ * One attempt to send a call to a member. A call makes one attempt, and another for each retry. The
+ * attempt is passed along in gRPC's call options, and tells the picker which endpoints it may use.
+ * Once it has a connection, its {@link AttemptStream} records what happens on the wire.
+ *
+ * <p>The client can stop an attempt in two ways. It can {@linkplain #withdraw withdraw} an attempt
+ * that is still waiting for a connection, which guarantees that nothing is sent. Or it can
+ * {@linkplain #evict evict} an attempt from its member, which cancels the attempt so that the call
+ * can be retried on another member.
+ *
+ * <p>Thread-safe once the attempt has started. The setters must be called before that.
  */
 public final class CallAttempt {
-  /** The behaviour of an attempt, which decides when it may be moved to another endpoint. */
+  /** The kind of request, which determines when the attempt may fail over to another member. */
   public enum Kind {
-    /** Expects a response; may be moved if that takes long. */
+    /**
+     * A unary call that is safe to repeat: a read, or a write that may be retried. It may fail over
+     * when its response is overdue.
+     */
     READ,
-    /** Expects a response; has an unknown outcome if it is disconnected. */
+    /**
+     * A write that is not safe to repeat. If the client gives it up after it has been sent, its
+     * outcome is unknown.
+     */
     WRITE,
-    /** Expects a response; is moved only from a member that stays silent or has no quorum. */
+    /**
+     * An authentication request. It fails over only if its member stays silent or has no quorum.
+     */
     LOGIN,
-    /** Blocks its member, which responds to no other request meanwhile; is never evicted. */
+    /**
+     * A defragmentation request, during which the member answers no other requests. It is never
+     * evicted.
+     */
     BLOCKING,
-    /** Receives a response in many messages; completes on the endpoint where it began. */
+    /**
+     * A call whose response consists of many messages, such as a snapshot. It can complete only on
+     * the endpoint where it began.
+     */
     DOWNLOAD,
-    /** Lives long, and may be quiet. */
+    /** A long-lived stream for watches or lease renewals, which may be idle for a long time. */
     STREAM
   }
 
-  /** How far the picker has come with the attempt. The last two are final. */
+  /** The state of the attempt in the picker. {@code PICKED} and {@code WITHDRAWN} are final. */
   private enum Pick {
     NEW,
-    /** No endpoint could take it. */
+    /** The picker found no suitable connection, so the attempt is waiting in gRPC's queue. */
     WAITING,
     PICKED,
-    /** It stays in this process. */
+    /** The attempt was withdrawn before it got a connection, and will never be sent. */
     WITHDRAWN
   }
 
@@ -54,7 +75,7 @@ public final class CallAttempt {
   private final @Nullable Duration patience;
   private final AtomicReference<Pick> pick = new AtomicReference<>(Pick.NEW);
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
-  private Runnable onEventLoopEnded = () -> {}; // set with the call
+  private Runnable onEventLoopEnded = () -> {}; // set together with call
   private int earlierEvictions; // set before the attempt starts
   private Set<Rpc.Trait> traits = Set.of(); // set before the attempt starts
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
@@ -63,17 +84,19 @@ public final class CallAttempt {
   private boolean isCopy; // set before the attempt starts
   private long knownTerm; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
-  private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
+  private volatile @Nullable AttemptStream stream; // the latest; null until gRPC creates one
   private volatile @Nullable Status evictionReason;
 
   /**
    * Creates an attempt.
    *
-   * @param request which endpoints may be used
-   * @param kind the behaviour of the attempt
-   * @param write says when the attempt counts as lost; null for never
-   * @param patience how long it {@linkplain #waitsForResponse waits} at a silent member; null for
-   *     as long as no other one responds
+   * @param request which endpoints the attempt may use
+   * @param kind the kind of request
+   * @param write detects whether the cluster has lost the request; null if the attempt never counts
+   *     as lost
+   * @param patience how long the member may be silent before the client gives up an attempt that
+   *     {@linkplain #waitsForResponse keeps waiting after a disconnect}. If null, the attempt waits
+   *     until other members show that the cluster works without that member
    */
   public CallAttempt(
       PickRequest request, Kind kind, @Nullable PendingWrite write, @Nullable Duration patience) {
@@ -84,9 +107,10 @@ public final class CallAttempt {
   }
 
   /**
-   * Sets the call to cancel when the attempt is evicted.
+   * Sets the gRPC call to cancel when the attempt is evicted.
    *
-   * @param onEventLoopEnded runs if gRPC does not end the cancelled call
+   * @param onEventLoopEnded runs if gRPC does not close the call in time after it has been
+   *     cancelled
    */
   void setCall(GuardedCall<?, ?> call, Runnable onEventLoopEnded) {
     this.call = call;
@@ -94,10 +118,13 @@ public final class CallAttempt {
   }
 
   /**
-   * Makes this an attempt at a unary call.
+   * Sets the properties that only an attempt at a unary call has.
    *
-   * @param earlierEvictions how often the balancer has taken the call away from a member
-   * @param hedge null unless this is a read that is timed and may be copied, or its copy
+   * @param earlierEvictions how many earlier attempts of the same call were evicted
+   * @param hedge the hedged read that this attempt belongs to, as the original or as a copy; null
+   *     if the call may not be hedged. Only reads that may be hedged are timed for the detection of
+   *     slow members
+   * @param isCopy whether this attempt is the extra copy of a hedged read
    */
   public void setUnary(Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isCopy) {
     this.traits = rpc.traits();
@@ -106,7 +133,10 @@ public final class CallAttempt {
     this.isCopy = isCopy;
   }
 
-  /** Each eviction earns the next attempt more time, because all members may be slow. */
+  /**
+   * Returns how many earlier attempts of the same call were evicted. Each eviction gives the next
+   * attempt more time, because the call may be slow on all members.
+   */
   public int earlierEvictions() {
     return earlierEvictions;
   }
@@ -115,7 +145,7 @@ public final class CallAttempt {
     token = given;
   }
 
-  /** Returns the token that the attempt carries; null for none. */
+  /** Returns the authentication token that the attempt carries, or null if it has none. */
   public @Nullable Token token() {
     return token;
   }
@@ -129,17 +159,20 @@ public final class CallAttempt {
     return knownTerm;
   }
 
-  /** Returns whether a success shows that the member has applied all earlier changes. */
+  /**
+   * Returns whether a successful response proves that the member has applied all changes that were
+   * committed before the attempt began.
+   */
   boolean confirmsRevision() {
     return traits.contains(Rpc.Trait.CONFIRMED_REVISION);
   }
 
-  /** Sets the owner of an attempt of the kind {@link Kind#STREAM}. */
+  /** Sets the long-lived stream that this attempt belongs to. Only for {@link Kind#STREAM}. */
   public void setMonitoredStream(MonitoredStream given) {
     monitoredStream = given;
   }
 
-  /** Returns the owner of a long-lived stream; null for other attempts. */
+  /** Returns the long-lived stream that this attempt belongs to, or null for other attempts. */
   public @Nullable MonitoredStream monitoredStream() {
     return monitoredStream;
   }
@@ -155,7 +188,7 @@ public final class CallAttempt {
         && (kind == Kind.WRITE || kind == Kind.READ);
   }
 
-  /** Returns whether a success shows that the member has a quorum. */
+  /** Returns whether a successful response proves that the member has a quorum. */
   boolean confirmsQuorum() {
     return isWrite()
         || (needsQuorum()
@@ -163,7 +196,10 @@ public final class CallAttempt {
             && request.requiredMember() == RequiredMember.QUORUM);
   }
 
-  /** Returns how to copy this attempt; null if that is not allowed, or if a copy has won. */
+  /**
+   * Returns the handle with which this read can be hedged. Returns null if the call may not be
+   * hedged, if this attempt is itself a copy, or if the read is already over.
+   */
   public @Nullable Hedge hedge() {
     return isCopy || isSuperseded() ? null : hedge;
   }
@@ -172,12 +208,15 @@ public final class CallAttempt {
     return isCopy;
   }
 
-  /** Returns whether another request has answered this read, so that nobody waits for it. */
+  /**
+   * Returns whether this attempt belongs to a hedged read that is already over, usually because
+   * another request was answered first. Nobody is waiting for this attempt then.
+   */
   public boolean isSuperseded() {
     return hedge != null && hedge.isOver();
   }
 
-  /** Returns options that carry this attempt to the balancer. */
+  /** Returns a copy of {@code options} that carries this attempt to the picker and the tracer. */
   public CallOptions addTo(CallOptions options) {
     return options.withOption(KEY, this);
   }
@@ -186,47 +225,58 @@ public final class CallAttempt {
     return options.getOption(KEY);
   }
 
-  /** Records that no endpoint could take the attempt, and returns whether that was so before. */
+  /**
+   * Records that the picker has found no connection for the attempt. Returns false if this was the
+   * attempt's first pick, and true otherwise.
+   */
   public boolean markWaiting() {
     return !pick.compareAndSet(Pick.NEW, Pick.WAITING);
   }
 
-  /** Records that the attempt goes to a connection. Returns false if it was withdrawn before. */
+  /**
+   * Records that the picker has chosen a connection. Returns false if the attempt has already been
+   * withdrawn, and so must not be sent.
+   */
   boolean markPicked() {
     return pick.updateAndGet(now -> now == Pick.WITHDRAWN ? now : Pick.PICKED) == Pick.PICKED;
   }
 
   /**
-   * Keeps the attempt in this process if it still waits for a connection, and returns whether that
-   * is so. Unlike a cancel, this takes effect at once.
+   * Prevents the attempt from being sent, unless the picker has already chosen a connection for it.
+   * Unlike cancelling a gRPC call, this takes effect immediately.
+   *
+   * @return whether the attempt is now guaranteed never to be sent
    */
   public boolean withdraw() {
     return pick.updateAndGet(now -> now == Pick.PICKED ? now : Pick.WITHDRAWN) == Pick.WITHDRAWN;
   }
 
-  /** Records the stream of this attempt. With gRPC's own retries, one follows another. */
+  /**
+   * Records the stream that gRPC has created for this attempt. If gRPC retries the attempt by
+   * itself, each new stream replaces the previous one.
+   */
   void started(AttemptStream started) {
     stream = started;
   }
 
-  /** Returns the latest stream; null until a transport has the attempt. */
+  /** Returns the attempt's latest stream, or null if gRPC has not created one yet. */
   public @Nullable AttemptStream stream() {
     return stream;
   }
 
-  /** Returns the member that was used last; null if there was none. */
+  /** Returns the member of the attempt's latest stream, or null if there is no stream yet. */
   public @Nullable MemberKey member() {
     AttemptStream last = stream;
     return last == null ? null : last.connection().member();
   }
 
-  /** Returns the health of that member; null if there was none. */
+  /** Returns the health of the attempt's {@link #member}, or null if there is no stream yet. */
   public @Nullable MemberHealth health() {
     AttemptStream last = stream;
     return last == null ? null : last.connection().health();
   }
 
-  /** Handles the header of a response. */
+  /** Passes a response header to {@link EndpointConnection#respondedBy}. */
   public void respondedBy(ResponseHeader header) {
     AttemptStream last = stream;
     if (last != null) {
@@ -234,32 +284,39 @@ public final class CallAttempt {
     }
   }
 
-  /** Returns how far the attempt has come. That is final once its call is closed. */
+  /** Returns how far the attempt has got. The result is final once the gRPC call is closed. */
   public AttemptStream.Progress progress() {
     AttemptStream last = stream;
     return last == null ? AttemptStream.Progress.NOT_STARTED : last.progress();
   }
 
   /**
-   * Returns the connection on which the attempt has a permit for a stream, or waits for one; null
-   * if there is none or its server has no limit. Does not change when the call ends.
+   * Returns the connection on which the attempt holds or is waiting for one of the {@link
+   * StreamPermits}. Returns null if there is no such connection, or if the server does not limit
+   * concurrent streams. The result does not change when the call ends.
    */
   public @Nullable EndpointConnection streamSource() {
     return streamSource;
   }
 
-  /** Returns whether the attempt may start on this connection. If not, it waits for a stream. */
+  /**
+   * Requests a permit for an HTTP/2 stream on {@code connection}, and returns whether the attempt
+   * may start. If it may not, the attempt stays in the queue for a permit.
+   */
   boolean acquireStream(EndpointConnection connection) {
     streamSource = connection;
     boolean isAcquired = connection.permits().acquire(this);
-    if (isOver()) { // meanwhile, or an interceptor makes the call again
+    if (isOver()) { // the call has just ended, or an interceptor is repeating it
       connection.releaseStream(this);
       return true;
     }
     return isAcquired;
   }
 
-  /** Leaves the connection on which the attempt has or awaits a stream, to use another one. */
+  /**
+   * Gives up the attempt's stream permit or its place in the queue for one, so that the attempt can
+   * use another connection.
+   */
   public void leaveStreamSource() {
     EndpointConnection source = streamSource;
     if (source != null) {
@@ -272,7 +329,7 @@ public final class CallAttempt {
     return call != null && call.isOver();
   }
 
-  /** Handles the end of the call, which may never have started. */
+  /** Releases the attempt's stream and permit when the call ends, even if it has never started. */
   void callEnded() {
     AttemptStream last = stream;
     if (last != null) {
@@ -284,7 +341,7 @@ public final class CallAttempt {
     }
   }
 
-  /** Returns why the attempt was evicted from its endpoint; null if it was not. */
+  /** Returns why the attempt was evicted from its member, or null if it has not been evicted. */
   public @Nullable Status evictionReason() {
     return evictionReason;
   }
@@ -293,7 +350,9 @@ public final class CallAttempt {
     return request;
   }
 
-  /** Returns whether the attempt was evicted because the cluster seems to have lost it. */
+  /**
+   * Returns whether the cluster seems to have lost the request, so that it will get no response.
+   */
   public boolean isLost() {
     return write != null && write.isLost();
   }
@@ -306,7 +365,10 @@ public final class CallAttempt {
     return kind;
   }
 
-  /** Returns whether the attempt outlasts a disconnect, because a retry is impossible or costly. */
+  /**
+   * Returns whether the attempt keeps waiting for its response after the client has disconnected
+   * from an unresponsive member. That is the case if a retry is impossible or expensive.
+   */
   boolean waitsForResponse() {
     return kind == Kind.WRITE
         || kind == Kind.LOGIN
@@ -318,7 +380,7 @@ public final class CallAttempt {
     return patience;
   }
 
-  /** Cancels the call, so that the caller can use another endpoint. */
+  /** Cancels the gRPC call and records the reason, so that the call can be retried elsewhere. */
   public void evict(Status why) {
     if (call != null) {
       evictionReason(why);
@@ -326,7 +388,7 @@ public final class CallAttempt {
     }
   }
 
-  /** Ends the call without gRPC. */
+  /** Fails the call directly, without waiting for gRPC to close it. */
   void end(Status why) {
     evictionReason(why);
     if (call != null) {
@@ -334,7 +396,10 @@ public final class CallAttempt {
     }
   }
 
-  /** Reports that gRPC does not end the call, because its event loop has ended or is blocked. */
+  /**
+   * Reports that gRPC has not closed the cancelled call, which means that its event loop has
+   * terminated or is blocked.
+   */
   void eventLoopEnded() {
     onEventLoopEnded.run();
   }

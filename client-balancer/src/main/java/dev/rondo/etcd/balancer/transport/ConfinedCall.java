@@ -8,8 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Calls the listener of a call on one executor, to which the state of that listener is confined.
- * gRPC does so by itself, but an interceptor may pass on responses on any thread.
+ * A call whose listener is always invoked on one executor, so that the listener's state can be
+ * confined to that executor. gRPC itself already guarantees this, but an application's interceptor
+ * may forward responses on any thread.
  */
 final class ConfinedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
   private final Executor executor;
@@ -18,7 +19,9 @@ final class ConfinedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
   /**
    * Wraps {@code call}.
    *
-   * @param executor runs its tasks one at a time and in order
+   * @param executor must run its tasks one at a time and in order
+   * @param onListenerFailure receives exceptions from the listener's methods, except {@code
+   *     onClose}
    */
   ConfinedCall(ClientCall<Q, R> call, Executor executor, Consumer<Throwable> onListenerFailure) {
     super(call);

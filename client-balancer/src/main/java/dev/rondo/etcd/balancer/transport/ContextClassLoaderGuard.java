@@ -4,17 +4,21 @@ import io.grpc.ManagedChannel;
 import java.util.function.Supplier;
 
 /**
- * Keeps the context class loaders of applications out of the shared threads that Rondo does not
- * make: those of gRPC, and event loops that the user gives it.
+ * Prevents an application's context class loader from leaking into shared threads that Rondo does
+ * not create itself: gRPC's threads, and event loops that the user supplies.
  *
- * <p>These threads start on first use, and they inherit the context class loader of the thread that
- * starts them. If a server has one Rondo for several web applications, the classes of an undeployed
- * one could not be unloaded as long as others have connections.
+ * <p>These threads start on first use, and inherit the context class loader of the thread that
+ * starts them. Suppose that an application server shares one copy of Rondo among several web
+ * applications. Without this guard, the classes of an undeployed application could not be unloaded
+ * as long as the other applications have open connections.
  */
 public final class ContextClassLoaderGuard {
   private ContextClassLoaderGuard() {}
 
-  /** Runs an action that may start shared threads, and returns its result. */
+  /**
+   * Runs an action that may start shared threads, with gRPC's class loader as the context class
+   * loader, and returns the action's result.
+   */
   public static <T> T start(Supplier<T> action) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
@@ -26,7 +30,10 @@ public final class ContextClassLoaderGuard {
     }
   }
 
-  /** Runs an action that may start shared threads. */
+  /**
+   * Runs an action that may start shared threads, with gRPC's class loader as the context class
+   * loader.
+   */
   public static void start(Runnable action) {
     start(
         () -> {

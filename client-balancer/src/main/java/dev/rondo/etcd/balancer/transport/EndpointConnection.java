@@ -28,24 +28,41 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to an endpoint: its subchannel, and the attempts in flight on it.
+ * One TCP connection to an endpoint, with its gRPC subchannel, the attempts in flight on it, and
+ * the {@link MemberHealth} of the member at the other end.
  *
- * <p>Attempts are added and removed on any thread. The state of the connection changes in gRPC's
- * synchronization context only.
+ * <p>A connection goes through these stages:
+ *
+ * <ol>
+ *   <li>It connects, and the client probes the server to identify the member.
+ *   <li>After {@link #becomeReady}, it accepts attempts.
+ *   <li>It <em>ends</em> with {@link #drain}, {@link #retire}, {@link #discard} or {@link
+ *       #evictAll}, and accepts no more attempts. If the member is unresponsive, attempts that
+ *       cannot be retried may keep waiting, and the client can still probe the member on their
+ *       behalf.
+ *   <li>After {@link #close}, no more probes can be sent either.
+ * </ol>
+ *
+ * <p>Attempts are added and removed on any thread. The stage changes only in gRPC's synchronization
+ * context.
  */
 public final class EndpointConnection {
   private static final Status CHANNEL_ENDED =
       Status.UNAVAILABLE.withDescription(
           "the gRPC channel was shut down before the call completed");
 
-  /** So many responses through a balancer of three members are from the same once in 243 times. */
+  /**
+   * The number of responses that must come from the same member before the client assumes that the
+   * connection does not lead to an L7 load balancer. If a load balancer chooses among three members
+   * at random, six responses all come from the same member only once in 243 times.
+   */
   private static final int RESPONSES_TO_TELL = 6;
 
   private final Subchannel subchannel;
   private final MemberHealth health;
   private final PickResult pick;
   private final AtomicInteger numbers = new AtomicInteger();
-  // By number, so that their order does not depend on identity hash codes.
+  // Keyed by sequence number, so that the iteration order does not depend on identity hash codes.
   private final Map<Integer, AttemptStream> numbered = new ConcurrentHashMap<>();
   private final Collection<AttemptStream> attempts = numbered.values();
   private final NettyView netty;
@@ -56,20 +73,21 @@ public final class EndpointConnection {
   private volatile Runnable onOtherCluster = () -> {};
   private final AtomicInteger responsesToTell = new AtomicInteger();
   private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
-  private volatile long firstMemberId; // in any response; 0 before one has named its member
-  private volatile long firstClusterId; // likewise
-  private volatile long term; // of Raft; the highest in any response
+  private volatile long firstMemberId; // from the first response that has one; 0 until then
+  private volatile long firstClusterId; // from the first response that has one; 0 until then
+  private volatile long term; // the highest Raft term in any response
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
-  private volatile @Nullable Status end; // why the connection has ended; null before
+  private volatile @Nullable Status end; // why the connection has ended; null until then
   private volatile boolean isOpen = true; // until the subchannel is shut down
-  private boolean isUnresponsive; // whether the end evicts all attempts, not only streams
+  private boolean isUnresponsive; // if true, ending also evicts calls, not only streams
   private boolean isReady;
 
   /**
-   * Creates a connection that is not ready.
+   * Creates a connection that does not accept attempts yet.
    *
-   * @param netty filled once the subchannel is connected
-   * @param onStreamFree runs on any thread when attempts that have waited for a stream may start
+   * @param netty the view of Netty's objects, which is filled in when the subchannel connects
+   * @param onStreamFree runs on any thread when attempts that were waiting for an HTTP/2 stream may
+   *     start
    */
   public EndpointConnection(
       Endpoint endpoint,
@@ -90,15 +108,20 @@ public final class EndpointConnection {
     return member.endpoint();
   }
 
-  /** Returns who is at the other end. A balancer of requests counts as unidentified. */
+  /**
+   * Returns the member at the other end. The key has no member ID until the connection is ready, or
+   * if the connection leads to an L7 load balancer.
+   */
   public MemberKey member() {
     return member;
   }
 
   /**
-   * Sets what runs, on any thread, when a response is from another sender than the first.
+   * Sets the callbacks for a response whose member ID or cluster ID differs from the first response
+   * on this connection. They may run on any thread.
    *
-   * @param mayBeBalancer whether to {@linkplain #mayBeBalancer reckon with one} from the start
+   * @param mayBeBalancer whether to {@linkplain #mayBeBalancer suspect an L7 load balancer} until
+   *     enough responses have come from the same member
    */
   public void watchSenders(boolean mayBeBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
     responsesToTell.set(mayBeBalancer ? RESPONSES_TO_TELL : 0);
@@ -106,12 +129,19 @@ public final class EndpointConnection {
     this.onOtherCluster = onOtherCluster;
   }
 
-  /** Returns whether too few responses have come to tell that one member gets all requests. */
+  /**
+   * Returns whether the connection may lead to an L7 load balancer, because there have been too few
+   * responses to show that all requests reach the same member.
+   */
   public boolean mayBeBalancer() {
     return responsesToTell.get() > 0;
   }
 
-  /** Checks who has sent a response, because a proxy may lead the connection elsewhere. */
+  /**
+   * Records the Raft term in a response header, and checks which member and cluster have sent the
+   * response. A proxy may route requests on the same connection to different members, or even to a
+   * different cluster.
+   */
   public void respondedBy(ResponseHeader header) {
     long clusterId = header.getClusterId();
     if (firstClusterId == 0) {
@@ -134,25 +164,29 @@ public final class EndpointConnection {
     }
   }
 
-  /** Returns the highest Raft term in the headers of its responses. */
+  /** Returns the highest Raft term in the response headers on this connection. */
   public long term() {
     return term;
   }
 
-  /** Forgets the terms from before a restore, through which a proxy has kept this connection. */
+  /**
+   * Resets the Raft term after etcd has been restored from a backup, which may have lowered the
+   * term. Behind a proxy, a connection can survive the restore.
+   */
   public void resetTerm(long restored) {
     term = restored;
   }
 
-  /** Records that the requests of this connection go to several members. */
+  /** Records that this connection leads to an L7 load balancer, and so to several members. */
   public void becomeBalancer() {
     member = MemberKey.unidentified(endpoint());
     health.becomeBalancer(/* isProxy= */ false);
   }
 
   /**
-   * Returns the pick result for an attempt on this connection. The attempt waits if the server
-   * allows no further stream, and gRPC has to pick for it again once {@code onStreamFree} has run.
+   * Returns the pick result that sends {@code attempt} on this connection. If the server's limit on
+   * concurrent streams has been reached, the result makes the attempt wait instead. gRPC must then
+   * be made to pick again once {@code onStreamFree} has run. A withdrawn attempt is dropped.
    */
   public PickResult pick(CallAttempt attempt) {
     if (permits.areLimited() && !attempt.acquireStream(this)) {
@@ -161,17 +195,23 @@ public final class EndpointConnection {
     return attempt.markPicked() ? pick : PickResult.withDrop(Status.CANCELLED);
   }
 
-  /** Returns the pick result for calls of which only gRPC knows. */
+  /**
+   * Returns the pick result for a call that has no {@link CallAttempt}, for example a call that an
+   * interceptor has made.
+   */
   public PickResult pick() {
     return pick;
   }
 
-  /** Returns whether a new attempt has to wait, because the server limits the streams. */
+  /**
+   * Returns whether a new attempt of the same kind as {@code attempt} would have to wait here,
+   * because of the server's limit on concurrent streams.
+   */
   public boolean isFullFor(CallAttempt attempt) {
     return permits.areTaken(attempt.kind());
   }
 
-  /** Returns how many streams the server allows on this connection. */
+  /** Returns how many concurrent HTTP/2 streams the server allows on this connection. */
   public int maxStreams() {
     return netty.maxStreams();
   }
@@ -184,7 +224,7 @@ public final class EndpointConnection {
     return permits;
   }
 
-  /** Takes back the permit of an attempt for a stream, or its place in the queue for one. */
+  /** Releases an attempt's stream permit, or removes the attempt from the queue for a permit. */
   void releaseStream(CallAttempt attempt) {
     if (permits.release(attempt)) {
       onStreamFree.run();
@@ -193,7 +233,7 @@ public final class EndpointConnection {
 
   /** Returns the pick result for probes of this connection. */
   public PickResult pickForProbe() {
-    Status why = end; // once it is closed, a pick would make gRPC connect again
+    Status why = end; // picking a closed subchannel would make gRPC reconnect
     return why == null || isOpen ? pick : PickResult.withDrop(why);
   }
 
@@ -210,7 +250,7 @@ public final class EndpointConnection {
     return attempts.size();
   }
 
-  /** Returns how many calls and streams have started on this connection, without its probes. */
+  /** Returns how many calls and streams have started on this connection, excluding probes. */
   public int startedAttempts() {
     return numbers.get();
   }
@@ -224,7 +264,7 @@ public final class EndpointConnection {
     return has(attempt -> attempt.kind() == CallAttempt.Kind.STREAM);
   }
 
-  /** Returns whether a stream of watches is among the attempts. */
+  /** Returns whether a watch stream is among the attempts. */
   public boolean hasWatches() {
     return has(AttemptStream::hasWatches);
   }
@@ -239,7 +279,10 @@ public final class EndpointConnection {
     return false;
   }
 
-  /** Returns what a heartbeat may read; null if no stream has named anything. */
+  /**
+   * Returns a key that the watch heartbeat may read, or null if no stream on this connection has
+   * provided one.
+   */
   public @Nullable ReadableKey readableKey() {
     return attempts.stream()
         .map(attempt -> attempt.attempt().monitoredStream())
@@ -249,7 +292,11 @@ public final class EndpointConnection {
         .orElse(null);
   }
 
-  /** Reports what waits here. */
+  /**
+   * Returns a snapshot of this connection and its attempts, from which the member is judged.
+   *
+   * @param stalledFor how long the event loop has been stalled; see {@link EventLoopPulse#poll}
+   */
   public ConnectionState state(boolean isVoter, long stalledFor) {
     return new ConnectionState(
         member,
@@ -263,7 +310,10 @@ public final class EndpointConnection {
         attempts.stream().map(AttemptStream::report).toList());
   }
 
-  /** Returns whether attempts may have to be ended at the next tick, whatever the verdict. */
+  /**
+   * Returns whether the monitor must check this connection at the next tick regardless of the
+   * member's verdict, because attempts may have to be evicted then.
+   */
   public boolean needsTicks() {
     return isEnded()
         ? isOpen || inFlight() > 0
@@ -271,9 +321,10 @@ public final class EndpointConnection {
   }
 
   /**
-   * Records that the writes in flight may have been lost with the previous leader.
+   * Handles an etcd election, in which the writes in flight may have been lost.
    *
-   * @param hasLeader whether the next one is elected. That ends the time for uploads
+   * @param hasLeader whether the new leader has already been elected. If so, the extra time for
+   *     uploads is cancelled
    */
   public void leaderChanged(boolean hasLeader) {
     for (AttemptStream attempt : attempts) {
@@ -289,12 +340,16 @@ public final class EndpointConnection {
     }
   }
 
-  /** Returns whether an attempt is in flight that began before this time. */
+  /** Returns whether an attempt that began before {@code nanoTime} is still in flight. */
   public boolean hasAttemptFrom(long nanoTime) {
     return has(attempt -> nanoTime - attempt.startNanos() > 0);
   }
 
-  /** Records that a request with this token has got no response. Called on any thread. */
+  /**
+   * Records that a request with {@code token} has gone unanswered, so that the monitor checks
+   * whether the token is the cause. Only a simple token (etcd's default kind) can make a request
+   * hang, so other tokens are ignored. Called on any thread.
+   */
   public void doubt(@Nullable Token token) {
     if (token != null && token.isSimple()) {
       doubtedToken.set(token);
@@ -302,43 +357,54 @@ public final class EndpointConnection {
     }
   }
 
-  /** Returns the token that was last doubted, once; null if there is none. */
+  /**
+   * Returns and clears the last token that {@link #doubt} has recorded, or null if there is none.
+   */
   public @Nullable Token takeDoubtedToken() {
     return doubtedToken.getAndSet(null);
   }
 
-  /** Returns whether a message has been arriving for so long that it may saturate the network. */
+  /** Returns whether a response has been arriving for so long that the network may be saturated. */
   public boolean isSaturated() {
     return isReceivingFor(Limits.SATURATING_TRANSFER_TIME);
   }
 
-  /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */
+  /**
+   * Returns whether a large request is being sent, or a {@linkplain #isReceiving large response is
+   * arriving}.
+   */
   public boolean isTransferring() {
     return isReceiving()
         || has(attempt -> attempt.isUnanswered() && attempt.waited() < 0 && attempt.age() > TICK);
   }
 
-  /** Returns whether a large message is arriving, behind which others may have to wait. */
+  /** Returns whether a large response is arriving, behind which other responses may be queued. */
   public boolean isReceiving() {
     return isReceivingFor(Limits.PROMPT);
   }
 
-  /** Returns whether events may be waiting behind responses, even just between two of those. */
+  /**
+   * Returns whether the network is busy with responses, so that watch events may be queued behind
+   * them. The result is also true in the short gaps within a burst of responses.
+   */
   public boolean isLineBusy() {
     return inbound.hasBurst() || isReceivingFor(0);
   }
 
-  /** Returns whether a message has been arriving for this long. */
+  /** Returns whether a response has been arriving for at least {@code time} nanoseconds. */
   private boolean isReceivingFor(long time) {
     return inbound.isReceivingFor(time) || has(attempt -> attempt.isReceivingFor(time));
   }
 
-  /** Returns whether the member would respond to a probe if it were alive. */
+  /**
+   * Returns whether the member can be expected to answer a probe: the connection is ready, and this
+   * client's defragmentation request is not blocking the member.
+   */
   public boolean isFree() {
     return isReady && !health.isDefragmenting();
   }
 
-  /** Adds an attempt for which gRPC creates a stream. */
+  /** Registers an attempt for which gRPC is creating a stream, and returns the stream's tracer. */
   public AttemptStream start(CallAttempt attempt) {
     AttemptStream stream = new AttemptStream(attempt, this, numbers.incrementAndGet());
     attempt.started(stream);
@@ -376,14 +442,15 @@ public final class EndpointConnection {
   }
 
   /**
-   * Accepts attempts from now on, because the member is identified.
+   * Starts accepting attempts, after the first probe has identified the member.
    *
+   * @param memberId the member's ID, or 0 if the server does not report one
    * @param roundTrip how long the member took to respond to the probe
    */
   public void becomeReady(long memberId, Duration roundTrip) {
     member = new MemberKey(endpoint(), memberId);
     if (memberId == 0) {
-      responsesToTell.set(0); // there is nothing to compare
+      responsesToTell.set(0); // without a member ID, responses cannot be compared
     }
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());
@@ -391,27 +458,38 @@ public final class EndpointConnection {
     health.signs().responded(roundTrip.toNanos());
   }
 
-  /** Accepts no more attempts, and evicts streams. Other attempts may complete. */
+  /**
+   * Ends the connection: stops accepting attempts, and evicts long-lived streams. Other attempts in
+   * flight are allowed to complete.
+   */
   public void drain(Status why) {
     end(why, false);
   }
 
-  /** As {@link #drain}, for a connection that may still work. Streams can prepare their move. */
+  /**
+   * Ends a connection that may still work. This is like {@link #drain}, except that the owners of
+   * long-lived streams first get a short time to prepare their failover.
+   */
   public void retire(Status why) {
     attempts.forEach(attempt -> attempt.planMove(why));
     drain(why);
   }
 
-  /** Ends a connection that has never been offered to attempts, and frees its socket at once. */
+  /**
+   * Ends a connection that has never been offered to the picker, and closes its socket immediately.
+   */
   public void discard(Status why) {
     drain(why);
     netty.closeSocket();
   }
 
   /**
-   * Accepts no more attempts, and evicts all; those that {@linkplain CallAttempt#waitsForResponse
-   * wait for their response} may stay for a while. While a blocking request keeps the member from
-   * responding, it evicts streams only: calls complete after that request.
+   * Ends the connection to an unresponsive member: stops accepting attempts, and evicts the
+   * attempts in flight. Attempts that {@linkplain CallAttempt#waitsForResponse are impossible or
+   * expensive to retry} may keep waiting for a while.
+   *
+   * <p>If this client's defragmentation request is blocking the member, only long-lived streams are
+   * evicted, because calls will complete after the defragmentation.
    */
   public void evictAll(Status why) {
     end(why, !health.isDefragmenting());
@@ -430,7 +508,10 @@ public final class EndpointConnection {
     }
   }
 
-  /** Allows no more probes. gRPC closes the socket once the attempts in flight have ended. */
+  /**
+   * Shuts the subchannel down, so that no more probes can be sent. gRPC closes the socket once the
+   * attempts in flight have ended.
+   */
   public void close() {
     if (isOpen) {
       isOpen = false;
@@ -438,7 +519,10 @@ public final class EndpointConnection {
     }
   }
 
-  /** Returns whether the member can be probed. After the end that is so while attempts await it. */
+  /**
+   * Returns whether the member can still be probed. A connection that has ended stays open as long
+   * as attempts keep waiting for its unresponsive member.
+   */
   public boolean isOpen() {
     return isOpen;
   }
@@ -453,9 +537,11 @@ public final class EndpointConnection {
   }
 
   /**
-   * Evicts the attempts that may not complete here. An attempt that was just being handed over when
-   * the connection ended is not known yet or cannot be cancelled yet, so the monitor calls this
-   * again at each tick.
+   * If the connection has ended, evicts the attempts that are not allowed to complete on it, and
+   * closes the connection once no attempt keeps waiting for an unresponsive member.
+   *
+   * <p>The monitor calls this method again at each tick. An attempt that was being handed to the
+   * connection just as it ended may not have been registered or cancellable at the first call.
    */
   public void evictAttempts() {
     Status why = end;
@@ -476,7 +562,7 @@ public final class EndpointConnection {
     }
   }
 
-  /** Returns whether an attempt still waits for this member, although that is unresponsive. */
+  /** Returns whether an attempt should keep waiting although the member is unresponsive. */
   private boolean isAwaiting(AttemptStream stream) {
     CallAttempt attempt = stream.attempt();
     if (!isUnresponsive || !attempt.waitsForResponse() || attempt.evictionReason() != null) {
@@ -490,7 +576,7 @@ public final class EndpointConnection {
         || (attempt.kind() == CallAttempt.Kind.LOGIN && !health.wants(WantedAction.GIVE_UP_CALLS));
   }
 
-  /** Ends all attempts without gRPC. */
+  /** Fails all attempts directly, without waiting for gRPC to close them. */
   public void endCalls() {
     attempts.forEach(attempt -> attempt.end(CHANNEL_ENDED));
   }
@@ -500,7 +586,7 @@ public final class EndpointConnection {
     return member.toString();
   }
 
-  /** Gives each stream its tracer. */
+  /** Creates the tracer for each HTTP/2 stream that gRPC opens on this connection. */
   private final class AttemptTracerFactory extends ClientStreamTracer.Factory {
     @Override
     public ClientStreamTracer newClientStreamTracer(
@@ -510,7 +596,7 @@ public final class EndpointConnection {
         return start(attempt);
       }
       MemberProbe<?> probe = MemberProbe.of(info.getCallOptions());
-      // an interceptor may have dropped the call options
+      // neither an attempt nor a probe, for example if an interceptor has dropped the options
       return probe == null ? new ClientStreamTracer() {} : probe.tracer();
     }
   }

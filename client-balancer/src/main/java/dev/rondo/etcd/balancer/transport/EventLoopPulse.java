@@ -6,24 +6,25 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Finds out whether the event loop of a connection keeps up. One that is busy, blocked or without
- * CPU time sends no request and reads no response, so its member looks unresponsive.
+ * Detects a stalled event loop by submitting a trivial task to it at each tick. An event loop that
+ * is busy, blocked or starved of CPU time sends no requests and reads no responses. Without this
+ * check, the client would blame the member for the silence.
  *
- * <p>Used in gRPC's synchronization context.
+ * <p>Runs in gRPC's synchronization context.
  */
 public final class EventLoopPulse {
   private final NettyView netty;
   private long stalledFor;
-  private volatile boolean isWaiting; // for the event loop to run the last task
+  private volatile boolean isWaiting; // true until the event loop has run the latest task
 
   public EventLoopPulse(NettyView netty) {
     this.netty = netty;
   }
 
   /**
-   * Returns for how long the event loop has been stalled: it has not run the task of the previous
-   * call, or has not taken the connection yet. Otherwise gives it the next task. Called once in a
-   * tick.
+   * Returns how long the event loop has been stalled, in nanoseconds. It counts as stalled if it
+   * has not run the previously submitted task, or has not taken over the new connection yet.
+   * Otherwise this method submits the next task and returns 0. Must be called once per tick.
    */
   public long poll() {
     if (isWaiting || netty.isWaitingForEventLoop()) {
@@ -36,7 +37,7 @@ public final class EventLoopPulse {
       try {
         eventLoop.execute(() -> isWaiting = false);
       } catch (RejectedExecutionException e) {
-        isWaiting = false; // the event loop has ended, so waiting for it is of no use
+        isWaiting = false; // the event loop has terminated, so waiting for it is pointless
       }
     }
     stalledFor = 0;

@@ -18,16 +18,21 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a failure in one line, with gRPC's description and the root cause. */
+/**
+ * Interprets the status of a failed gRPC call or connection attempt. It describes the failure in
+ * one line, and recognizes causes that the status code alone does not reveal, such as a proxy's
+ * error or a server that is not etcd. Many of these causes can only be recognized by the text of
+ * gRPC's description.
+ */
 public final class FailureReason {
-  /** The text that gRPC adds about Netty's handlers, which does not help users. */
+  /** Matches the list of Netty handlers that gRPC appends, which is of no use to users. */
   private static final Pattern PIPELINE = Pattern.compile("\nChannel Pipeline: \\[[^]]*]");
 
   private static final Pattern HTTP_OUTAGE = Pattern.compile("HTTP status code (5\\d\\d|429)");
 
   private FailureReason() {}
 
-  /** Returns the description of {@code status} in one line. */
+  /** Describes {@code status} in one line, with gRPC's description and the root cause. */
   public static String of(Status status) {
     LinkageError incompatible = linkageError(status);
     if (incompatible != null) {
@@ -58,7 +63,11 @@ public final class FailureReason {
     return Status.INTERNAL.withDescription(LibraryAdvice.of(error)).withCause(error);
   }
 
-  /** Describes the end of a call whose channel gRPC has given up ("panic mode"). */
+  /**
+   * Rewrites the status that gRPC gives to calls after their channel has failed permanently ("panic
+   * mode"). The new status is {@code UNAVAILABLE} and keeps the cause. Any other status is returned
+   * unchanged.
+   */
   public static Status withoutPanic(Status status) {
     String description = status.getDescription();
     return description != null && description.startsWith("Panic!") && status.getCause() != null
@@ -83,7 +92,7 @@ public final class FailureReason {
             .orElse(null);
     if (bottom == null
         || (bottom instanceof ClosedChannelException && status.getDescription() != null)) {
-      return null; // the description says that the channel is closed
+      return null; // no cause, or the description already says that the channel is closed
     }
     String text = bottom.getMessage();
     return text == null ? bottom.getClass().getSimpleName() : oneLine(text);
@@ -97,7 +106,7 @@ public final class FailureReason {
       return new EndpointFailure(
           Code.UNAVAILABLE,
           "a proxy answers in place of etcd: "
-              + reason.replaceFirst("; invalid content-type.*", ""), // without its HTML page
+              + reason.replaceFirst("; invalid content-type.*", ""), // drop the HTML page
           cause);
     }
     if (isForeign(status)) {
@@ -120,9 +129,9 @@ public final class FailureReason {
   }
 
   /**
-   * Returns whether the server accepted the connection and closed it without a response. Servers do
-   * so if they expect TLS and the client uses plaintext, or the other way round. So does a TCP
-   * proxy that reaches no member.
+   * Returns whether the server accepted the TCP connection and then closed it without a response. A
+   * server does that if it expects TLS and the client uses plaintext, or the other way round. A TCP
+   * proxy does it if it cannot reach any member.
    */
   public static boolean isClosedWithoutResponse(Status status) {
     String reason = of(status);
@@ -132,9 +141,12 @@ public final class FailureReason {
   }
 
   /**
-   * Returns whether an open socket failed, as with "Connection reset" or "Broken pipe". The C
-   * library translates these texts, and the errors have no types of their own. But all errors from
-   * before a socket is open have: Netty gives them subclasses of {@link SocketException}.
+   * Returns whether a read or write on an open socket has failed, for example with "Connection
+   * reset" or "Broken pipe". The text cannot be used to recognize these errors, because the C
+   * library translates it, and they have no exception types of their own. This method therefore
+   * works by elimination: Netty reports all errors that occur before a socket is open as subclasses
+   * of {@link SocketException}, so an exception of an unspecific type must come from an open
+   * socket.
    */
   private static boolean isFailedReadOrWrite(@Nullable Throwable failure) {
     List<IOException> causes = Causes.ofType(IOException.class, failure).toList();
@@ -146,10 +158,12 @@ public final class FailureReason {
     Class<?> type = failure.getClass();
     return type == IOException.class
         || type == SocketException.class
-        || type.getSimpleName().equals("NativeIoException"); // of epoll, which may be missing
+        || type.getSimpleName().equals("NativeIoException"); // by name: epoll is optional
   }
 
-  /** Returns the scheme with TLS for an endpoint without, and the other way round. */
+  /**
+   * Returns the TLS scheme for a plaintext endpoint, and the plaintext scheme for a TLS endpoint.
+   */
   public static String otherScheme(Endpoint endpoint) {
     return switch (endpoint.scheme()) {
       case HTTP -> "https";
@@ -160,11 +174,12 @@ public final class FailureReason {
   }
 
   /**
-   * Returns whether the server refused the stream of a call: it reset the stream with the code for
-   * that, or closed the connection with a {@code GOAWAY} that excludes the stream. HTTP/2
-   * guarantees that such a request was not processed.
+   * Returns whether the server refused a call's HTTP/2 stream. It either reset the stream with
+   * {@code REFUSED_STREAM}, or closed the connection with a {@code GOAWAY} that excludes the
+   * stream. In both cases, HTTP/2 guarantees that the request was not processed.
    *
-   * @param status of a stream on which the server has sent nothing, so the text is gRPC's own
+   * @param status the status of a stream on which the server has sent no headers or trailers, so
+   *     that the description is known to come from gRPC itself
    */
   static boolean isRefusedStream(Status status) {
     String description = status.getDescription();
@@ -175,22 +190,26 @@ public final class FailureReason {
   }
 
   /**
-   * Returns whether the server ended the call without a gRPC status. Go's HTTP server, which etcd
-   * uses for TLS, ends open calls like that when it stops.
+   * Returns whether the server ended the call without a gRPC status. etcd serves TLS connections
+   * with Go's HTTP server, which ends open calls in this way when it shuts down.
    */
   public static boolean isDisconnect(String description) {
     return description.startsWith("HTTP status code 200")
         && description.contains("missing content-type");
   }
 
-  /** Returns whether this status description is gRPC's for a response above the client's limit. */
+  /**
+   * Returns whether {@code description} is gRPC's message for a response that exceeds the client's
+   * size limit.
+   */
   public static boolean isResponseTooLarge(String description) {
     return description.contains("exceeds maximum size");
   }
 
   /**
-   * Returns whether a call has ended as it does when a proxy cannot reach the member. Each {@code
-   * UNAVAILABLE} of etcd itself names a reason of its own, and so does a rate limit.
+   * Returns whether a call's status looks like the error of a proxy that cannot reach the member.
+   * This is any {@code UNAVAILABLE} except etcd's own errors, which contain {@code etcdserver:},
+   * and rate limiting, which has the HTTP status 429.
    */
   public static boolean isProxyError(Status status) {
     String description = Objects.requireNonNullElse(status.getDescription(), "");
@@ -199,23 +218,32 @@ public final class FailureReason {
         && !description.startsWith("HTTP status code 429");
   }
 
-  /** Returns whether trailers with this status come from etcd. A proxy may report a timeout too. */
+  /**
+   * Returns whether trailers with this status must have come from etcd, and so prove that the
+   * member is alive. A timeout does not count, because a proxy may report one too.
+   */
   static boolean isSignOfLife(Status status) {
     return !isProxyError(status) && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
   }
 
-  /** Returns whether this is an HTTP status of a proxy whose members are down or busy. */
+  /**
+   * Returns whether {@code description} reports the HTTP status 5xx or 429, which a proxy returns
+   * when the members are down or overloaded.
+   */
   public static boolean isHttpOutage(String description) {
     return HTTP_OUTAGE.matcher(description).find();
   }
 
-  /** Returns whether the server responded to a call with HTTP/2, but not with gRPC. */
+  /** Returns whether the server answered a call with an HTTP/2 response that is not gRPC. */
   public static boolean isForeignAnswer(String description) {
     return description.contains("invalid content-type")
         || (description.startsWith("HTTP status code") && !isDisconnect(description));
   }
 
-  /** Returns whether the server responded, but without the expected gRPC, HTTP/2 or TLS. */
+  /**
+   * Returns whether the server responded in the wrong protocol: it does not speak gRPC, HTTP/2 or
+   * TLS where the client expects it.
+   */
   public static boolean isForeign(Status status) {
     String description = status.getDescription();
     return (description != null && isForeignAnswer(description))
@@ -228,7 +256,7 @@ public final class FailureReason {
     return text.strip().replaceAll("\\s*\\R\\s*", "; ");
   }
 
-  /** Returns the code for the status of a call that has failed. */
+  /** Returns Rondo's error code for the gRPC status of a failed call. */
   public static Code code(Status status) {
     return Code.of(status.getCode().value(), status.getDescription());
   }

@@ -11,18 +11,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that ends exactly once. If the underlying call throws, this one ends, and {@link #end}
- * ends it even if gRPC has no thread left to do so.
+ * A gRPC call whose listener is closed exactly once, whatever happens to the underlying call. If
+ * the underlying call throws, this call fails instead of propagating the exception. {@link #end}
+ * closes the listener even if gRPC has no working thread left to do so.
  */
 public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
-  /** How gRPC describes a call that it has cancelled because of a response. */
+  /**
+   * gRPC's own description for a call that it has cancelled because parsing or handling a response
+   * threw an exception.
+   */
   public static final String UNREADABLE = "Failed to read message.";
 
   private final Function<Throwable, Status> explain;
   private final @Nullable Executor executor;
   private final @Nullable CallAttempt attempt; // null for probes
   private @Nullable ClientCall<Q, R> call;
-  private @Nullable Throwable creationFailure; // why there is no underlying call
+  private @Nullable Throwable creationFailure; // set if creating the underlying call threw
   private volatile @Nullable Listener<R> listener;
   private volatile boolean isCancelled;
   private volatile boolean isOver;
@@ -30,8 +34,8 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
   /**
    * Creates a call.
    *
-   * @param explain returns the status for an exception
-   * @param make returns the underlying call. If it throws, this call fails when it starts
+   * @param explain converts an exception into the status with which the call fails
+   * @param make creates the underlying call. If it throws, this call fails when it is started
    */
   GuardedCall(
       CallOptions options,
@@ -54,7 +58,7 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     if (thrown != null) {
       end(explain.apply(thrown));
     } else if (!run(below -> below.start(new Once(listener), headers))) {
-      end(Status.CANCELLED); // by another thread, and gRPC does not know the listener
+      end(Status.CANCELLED); // cancelled by another thread before gRPC got the listener
     }
   }
 
@@ -92,10 +96,13 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     }
   }
 
-  /** Returns whether the action has run to its end. */
+  /**
+   * Applies {@code action} to the underlying call. Returns false if the call is already over or
+   * cancelled, or if the action throws.
+   */
   private boolean run(Consumer<ClientCall<Q, R>> action) {
     ClientCall<Q, R> below = call;
-    if (below == null || isOver || isCancelled) { // gRPC throws if a call is used after its end
+    if (below == null || isOver || isCancelled) { // gRPC throws if an ended call is used
       return false;
     }
     try {
@@ -109,22 +116,25 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     }
   }
 
-  /** Ends the call because of {@code thrown}. */
+  /** Fails the call because of {@code thrown}, and cancels the underlying call. */
   void fail(Throwable thrown) {
     fail(explain.apply(thrown), thrown);
   }
 
   private void fail(Status why, Throwable thrown) {
-    end(why); // before cancel(), because gRPC would report a cancelled call
+    end(why); // before cancel(), or else the listener would get gRPC's CANCELLED status
     cancel(why.getDescription(), thrown);
   }
 
-  /** Ends the call as gRPC does if the listener throws. */
+  /** Fails the call after its listener has thrown, with the same status that gRPC would use. */
   void listenerFailed(Throwable thrown) {
     fail(Status.CANCELLED.withDescription(UNREADABLE).withCause(thrown), thrown);
   }
 
-  /** Ends the call for its listener, whatever happens to the underlying call. */
+  /**
+   * Closes the listener with {@code why}, regardless of the state of the underlying call. Does
+   * nothing if this call has not started or is already over.
+   */
   void end(Status why) {
     Listener<R> told = listener;
     if (told != null && isFirstEnd()) {
@@ -154,7 +164,7 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     return true;
   }
 
-  /** Drops messages and further ends after the end of the call. */
+  /** A listener that ignores messages and further {@code onClose} calls once the call is over. */
   private final class Once extends SimpleForwardingClientCallListener<R> {
     Once(Listener<R> listener) {
       super(listener);

@@ -2,14 +2,23 @@ package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.internal.MemberKey;
 
-/** The means to send a copy of a read to a second member. */
+/**
+ * A handle for hedging a read, which means sending a copy of an overdue read to a second member
+ * while the original keeps waiting. The first response wins.
+ */
 public interface Hedge {
-  /** Returns whether the read is for one key or a status, which is little work for a member. */
+  /**
+   * Returns whether the read is cheap for a member, because it asks for a single key or for the
+   * member's status.
+   */
   boolean isSmall();
 
-  /** Returns whether the read has ended, so that nobody waits for its requests. */
+  /** Returns whether the read is over, so that nobody is waiting for the original or its copies. */
   boolean isOver();
 
-  /** Sends a copy, to another member than {@code late} if it can. Runs the interceptors. */
+  /**
+   * Sends a copy of the read, if possible to a member other than {@code late}. This runs the
+   * application's interceptors on the calling thread.
+   */
   void send(MemberKey late);
 }

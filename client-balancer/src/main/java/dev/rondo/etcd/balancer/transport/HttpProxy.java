@@ -11,13 +11,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP proxy that opens tunnels to endpoints. Messages do not show its login. */
+/**
+ * The address and credentials of an HTTP proxy through which the client tunnels to its endpoints
+ * with {@code CONNECT}. The credentials never appear in error messages.
+ */
 public final class HttpProxy {
   private static final Pattern URL =
       Pattern.compile("(?i)(http://)?((?<login>[^/]*:[^/]*)@)?(?<address>[^/@]+:\\d+)/?");
 
   private final Endpoint address;
-  private final String authorization; // a header line, or empty
+  private final String authorization; // a whole header line, or empty without credentials
 
   private HttpProxy(Endpoint address, String authorization) {
     this.address = address;
@@ -48,7 +51,8 @@ public final class HttpProxy {
     if (login == null) {
       return "";
     }
-    String decoded = URLDecoder.decode(login.replace("+", "%2B"), UTF_8); // "+" is no space here
+    // URLDecoder would turn "+" into a space, which is right only for HTML forms.
+    String decoded = URLDecoder.decode(login.replace("+", "%2B"), UTF_8);
     String encoded = Base64.getEncoder().encodeToString(decoded.getBytes(UTF_8));
     return "Proxy-Authorization: Basic " + encoded + "\r\n";
   }
@@ -57,14 +61,17 @@ public final class HttpProxy {
     return address;
   }
 
-  /** Returns the request for a tunnel to {@code endpoint}. */
+  /** Returns the {@code CONNECT} request for a tunnel to {@code endpoint}. */
   String connectRequest(Endpoint endpoint) {
-    // URI refuses spaces and line ends, which a host from an SRV record could have
+    // URI rejects spaces and line breaks, which a host name from an SRV record could contain.
     String target = URI.create("//" + endpoint.authority()).getRawAuthority();
     return "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + authorization + "\r\n";
   }
 
-  /** Adds this proxy to the description of a failure of the network. */
+  /**
+   * Appends this proxy's address to the description of a network failure ({@code UNAVAILABLE}). Any
+   * other status is returned unchanged.
+   */
   public Status explain(Status failure) {
     if (failure.getCode() != Status.Code.UNAVAILABLE) {
       return failure;

@@ -10,17 +10,20 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * Tells which of the data on one connection is a sign of its member's life, and whether the line is
- * busy. Runs on the event loop.
+ * Watches the incoming data on one connection, to find out whether the member is alive and whether
+ * the network is busy. Data from a proxy does not count as a sign of life. Runs on the event loop.
  *
- * <p>gRPC shows only whole frames of open streams. On a slow line, one frame takes longer than a
- * probe may, and the rest of a cancelled response takes seconds. So this also looks at the socket.
+ * <p>gRPC reports only complete HTTP/2 frames of open streams, which is not enough on a slow
+ * network. There, a single frame can take longer than a probe is allowed to, and the remainder of a
+ * cancelled response can take seconds to arrive. This class is therefore also a Netty handler that
+ * sees each socket read.
  */
 final class InboundTraffic extends ChannelInboundHandlerAdapter {
   private final SignsOfLife signs;
   private final TickClock clock;
-  private final ArrivingMessage packets; // since the last whole message of any stream
-  private boolean isFromMember; // the last response; or else packets may be a proxy's error page
+  private final ArrivingMessage packets; // socket reads since the last complete message
+  // Whether the last response came from etcd. If not, socket reads may be a proxy's error page.
+  private boolean isFromMember;
   private int countedTick;
   private long bytesInTick;
   private volatile int burstTick = -1; // -1 before the first burst
@@ -44,7 +47,7 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
     context.fireChannelRead(data);
   }
 
-  /** Counts a part of the response to a call. */
+  /** Counts the bytes in one part of a call's response, in order to detect bursts. */
   void countResponse(long bytes) {
     int now = clock.now();
     bytesInTick = now == countedTick ? bytesInTick + bytes : bytes;
@@ -54,7 +57,10 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Returns whether a burst of responses has arrived since the last tick. Called on any thread. */
+  /**
+   * Returns whether a burst of responses ({@link Limits#BURST_BYTES} in one tick) has arrived in
+   * this tick or the previous one. Called on any thread.
+   */
   boolean hasBurst() {
     int tick = burstTick;
     return tick >= 0 && clock.since(tick) <= Limits.TICK;
@@ -66,7 +72,10 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
     signs.dataReceived();
   }
 
-  /** Records the end of a stream, and returns whether the member itself has ended it. */
+  /**
+   * Records the end of a stream, and returns whether etcd itself ended it, as opposed to a proxy,
+   * the network or the client.
+   */
   boolean streamClosed(Status status, boolean hasTrailers) {
     boolean isResponse = hasTrailers && FailureReason.isSignOfLife(status);
     if (isResponse) {

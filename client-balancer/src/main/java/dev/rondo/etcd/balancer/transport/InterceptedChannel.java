@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC channel with the application's interceptors. If the channel or an interceptor throws, only
- * the current call ends.
+ * A gRPC channel that applies the application's interceptors to each call. If gRPC or an
+ * interceptor throws an exception, only the affected call fails, and the exception does not reach
+ * the client's own code.
  */
 public final class InterceptedChannel extends Channel {
   private final Channel channel;
@@ -28,9 +29,10 @@ public final class InterceptedChannel extends Channel {
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
-   * Adds {@code interceptors} to {@code channel}; the last one is called first.
+   * Adds {@code interceptors} to {@code channel}. As in gRPC, the last interceptor is called first.
    *
-   * @param onEventLoopEnded runs when the event loop of a call has ended or is blocked
+   * @param onEventLoopEnded runs when a call's event loop turns out to have terminated or to be
+   *     blocked
    */
   public InterceptedChannel(
       Channel channel, List<ClientInterceptor> interceptors, Runnable onEventLoopEnded) {
@@ -74,7 +76,10 @@ public final class InterceptedChannel extends Channel {
     return new GuardedCall<>(options, this::grpcFailed, above -> channel.newCall(method, options));
   }
 
-  /** No caller receives the failure of a probe or a stream, so the first one is logged. */
+  /**
+   * Returns the status for a call whose interceptor has thrown. The application never sees the
+   * failure of a probe or a long-lived stream, so the first such exception is also logged.
+   */
   private Status interceptorFailed(
       MethodDescriptor<?, ?> method, @Nullable CallAttempt attempt, Throwable thrown) {
     boolean hasCaller = attempt != null && attempt.kind() != CallAttempt.Kind.STREAM;
@@ -101,8 +106,9 @@ public final class InterceptedChannel extends Channel {
   }
 
   /**
-   * The channel below the interceptors. It also ends the call if a listener of an interceptor
-   * throws in {@code onClose}.
+   * The channel to which the interceptors pass their calls. If an interceptor's listener throws in
+   * {@code onClose}, this channel fails the outer call, whose own listener would otherwise never be
+   * closed.
    */
   private final class Below extends Channel {
     private final GuardedCall<?, ?> above;
@@ -115,7 +121,10 @@ public final class InterceptedChannel extends Channel {
       this.attempt = attempt;
     }
 
-    /** An interceptor may drop the options. The write would then count as never sent. */
+    /**
+     * Puts the attempt back into the call options, because an interceptor may have dropped them.
+     * Without the attempt, a write that has been sent would count as never sent.
+     */
     private CallOptions withAttempt(MethodDescriptor<?, ?> method, CallOptions options) {
       return attempt != null && method.getFullMethodName().equals(methodName)
           ? attempt.addTo(options)

@@ -13,8 +13,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request from the balancer itself to the member of one connection. Any response from a service
- * of etcd, but none from a proxy, means that the member is responsive.
+ * A probe: a request that the client sends on its own initiative, on one particular connection, to
+ * check that connection's member. Any response from one of etcd's services, even an error, shows
+ * that the member is alive. An error from a proxy does not, and neither does a response from gRPC's
+ * health service.
  */
 public final class MemberProbe<R> extends ClientCall.Listener<R> {
   private static final CallOptions.Key<MemberProbe<?>> KEY =
@@ -24,7 +26,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
           CallOptions.DEFAULT.withWaitForReady(), ProbeLimits.MAX_RESPONSE_BYTES);
 
   private final EndpointConnection connection;
-  private final boolean isForEtcd; // and not for the gRPC server around it
+  private final boolean isForEtcd; // false for gRPC's own health service
   private final BiConsumer<@Nullable R, Status> callback;
   private @Nullable R response;
 
@@ -38,8 +40,8 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
   /**
    * Sends a probe.
    *
-   * @param then receives the response, or null if there is none, and the status of the call; called
-   *     on a gRPC thread
+   * @param then receives the response (null if there is none) and the status of the call. It is
+   *     called on a gRPC thread
    */
   public static <Q, R> void send(
       Channel channel,
@@ -77,7 +79,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
     callback.accept(response, status);
   }
 
-  /** Returns a tracer that records on the connection that data has arrived. */
+  /** Returns a tracer that reports the probe's response to the connection as a sign of life. */
   ClientStreamTracer tracer() {
     if (!isForEtcd) {
       return new ClientStreamTracer() {};

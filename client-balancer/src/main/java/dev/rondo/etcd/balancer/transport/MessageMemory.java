@@ -11,12 +11,18 @@ import io.netty.channel.ChannelOption;
 import io.netty.util.internal.PlatformDependent;
 
 /**
- * Decides where messages wait while they are sent and received. gRPC keeps each whole message in
- * direct memory, and all calls of a connection fail when that runs out. So they wait on the heap if
- * the JVM has little direct memory, as with a buildpack.
+ * Chooses between direct memory and the heap for buffering requests and responses. gRPC normally
+ * keeps each whole message in direct memory, and all calls on a connection fail when that memory
+ * runs out. If the JVM has little direct memory, for example in a container image built with a
+ * buildpack, the client therefore buffers messages on the heap.
  */
 public final class MessageMemory {
+  /**
+   * The direct memory limit at or below which messages are buffered on the heap, provided that the
+   * heap is larger.
+   */
   private static final long LITTLE = 64 << 20;
+
   private static final long HEAP = Runtime.getRuntime().maxMemory();
   private static final long DIRECT = maxDirectMemory();
   private static final boolean IS_ON_HEAP = DIRECT <= LITTLE && DIRECT < HEAP;
@@ -28,51 +34,62 @@ public final class MessageMemory {
       // Must come before the next line, which is the client's first use of Netty.
       NettyFlightRecorder.disableIfUndeployable();
       return PlatformDependent.maxDirectMemory();
-    } catch (LinkageError e) { // Netty keeps this class for itself
-      return HEAP; // the JVM's default
+    } catch (LinkageError e) { // PlatformDependent is internal to Netty, and may change
+      return HEAP; // the JVM's default limit for direct memory
     }
   }
 
   /**
-   * Returns the size of the largest response that fits: its bytes, and what is parsed from them.
+   * Returns the size of the largest response that fits into memory. That is half of the memory
+   * limit, because both the raw bytes and the parsed message must fit.
    */
   public static int maxResponseBytes() {
     long memory = IS_ON_HEAP ? HEAP : Math.min(HEAP, DIRECT);
     return (int) Math.min(Integer.MAX_VALUE, memory / 2);
   }
 
-  /** Replaces the channel's limit of responses for one call. */
+  /** Returns call options that override the channel's maximum response size for one call. */
   public static CallOptions limitResponses(CallOptions options, int bytes) {
     return options.withMaxInboundMessageSize(bytes);
   }
 
-  /** Chooses the memory for the requests of a channel. */
+  /** Makes a channel buffer its requests on the heap if the JVM has little direct memory. */
   public static void configure(NettyChannelBuilder builder) {
     if (IS_ON_HEAP) {
       OnHeap.keepRequests(builder);
     }
   }
 
-  /** Chooses the memory for the responses of one connection. */
+  /** Makes a connection buffer its responses on the heap if the JVM has little direct memory. */
   static void configure(GrpcHttp2ConnectionHandler connection) {
     if (IS_ON_HEAP) {
       OnHeap.keepResponses(connection);
     }
   }
 
-  /** A class of its own, so that a builder can be made before anybody has checked the libraries. */
+  /**
+   * The code that needs Netty's buffer classes. It is a separate class so that these classes load
+   * only when they are needed, because a builder uses {@code MessageMemory} before the client has
+   * checked the library versions.
+   */
   private static final class OnHeap {
     static void keepRequests(NettyChannelBuilder builder) {
       builder.withOption(
           ChannelOption.ALLOCATOR, new UnpooledByteBufAllocator(/* preferDirect= */ false));
     }
 
-    /** Sockets and TLS read into direct memory, whatever the allocator prefers. */
+    /**
+     * Copies incoming data to the heap. Setting the allocator is not enough, because sockets and
+     * TLS read into direct memory regardless of the allocator's preference.
+     */
     static void keepResponses(GrpcHttp2ConnectionHandler connection) {
       connection.setCumulator((allocator, rest, read) -> join(rest, read));
     }
 
-    /** Appends what was read to the beginning of a frame, and releases both. */
+    /**
+     * Returns a heap buffer with the start of an incomplete frame ({@code rest}), followed by the
+     * newly read data. Releases both arguments.
+     */
     private static ByteBuf join(ByteBuf rest, ByteBuf read) {
       try {
         ByteBuf joined = Unpooled.buffer(rest.readableBytes() + read.readableBytes());

@@ -7,35 +7,60 @@ import dev.rondo.etcd.balancer.internal.ReadableKey;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A long-lived stream, as the balancer sees it. Called in gRPC's synchronization context. */
+/**
+ * The monitor's view of a long-lived stream, which carries watches or lease renewals. The stream's
+ * <em>owner</em> is the component that has opened it, and that reopens it after a failover. All
+ * methods are called in gRPC's synchronization context.
+ */
 public interface MonitoredStream {
-  /** Returns whether the stream renews leases. Only the leader can, whichever member is asked. */
+  /**
+   * Returns whether the stream renews leases. Only the leader can renew a lease, so any other
+   * member forwards the renewals.
+   */
   boolean isRenewal();
 
-  /** Returns what a heartbeat may read for this stream; null if its owner has named nothing. */
+  /**
+   * Returns a key that the watch heartbeat may read for this stream, or null if the owner has not
+   * provided one.
+   */
   @Nullable ReadableKey readableKey();
 
-  /** Returns how far the messages of the stream have come. */
+  /** Returns the tracker for the revision that the stream's messages have reached. */
   StreamProgress progress();
 
-  /** Returns how current the watches of the stream are. */
+  /** Returns the tracker for how up to date the stream's watches are. */
   StreamFreshness freshness();
 
-  /** Returns when the stream's member was last known to be current, by its connection's health. */
+  /**
+   * Returns the {@code nanoTime} at which the stream's member was last known to be up to date, or
+   * empty if there is no such time.
+   *
+   * @param health the health of the stream's connection
+   */
   OptionalLong confirmedAt(MemberHealth health);
 
   /** Returns whether the server would answer {@link #requestProgress}. */
   boolean canRequestProgress();
 
-  /** Asks the server for a message with its revision. */
+  /** Sends a watch progress request, which the server answers with its current revision. */
   void requestProgress();
 
-  /** Tells the owner that another member would serve it better. {@code move} ends the stream. */
+  /**
+   * Advises the owner to fail over, because another member would serve the stream better. The owner
+   * may choose to stay.
+   *
+   * @param move ends the stream when the owner runs it
+   */
   void adviseMove(Runnable move);
 
-  /** Lets the owner prepare for the end of the connection. {@code move} ends the stream. */
+  /**
+   * Tells the owner that the stream must fail over shortly, for example because its connection is
+   * ending, so that the owner can prepare.
+   *
+   * @param move ends the stream. The owner runs it as soon as it is ready
+   */
   void planMove(Runnable move);
 
-  /** Called at each tick with whether the member is stale. */
+  /** Tells the stream whether its member may be out of date. Called at each tick. */
   void setStale(boolean isStale);
 }

@@ -8,16 +8,19 @@ import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.netty.channel.ChannelHandler;
 import io.netty.util.AsciiString;
 
-/** Takes part in setting up each connection of a channel. gRPC allows that only to credentials. */
+/**
+ * A hook into the setup of each TCP connection of a gRPC channel. gRPC gives only the channel
+ * credentials access to that setup, so the hook is installed by wrapping the credentials.
+ */
 public interface NegotiationHook {
   /**
-   * Returns the first handler of a new connection.
+   * Returns the first Netty handler for a new connection.
    *
-   * @param next the handler with which gRPC would start
+   * @param next the handler that gRPC would use without this hook
    */
   ChannelHandler firstHandler(GrpcHttp2ConnectionHandler grpc, ChannelHandler next);
 
-  /** Returns the same credentials with a hook. */
+  /** Returns credentials that behave like {@code credentials}, and also call {@code hook}. */
   static ChannelCredentials add(ChannelCredentials credentials, NegotiationHook hook) {
     return InternalNettyChannelCredentials.create(
         new HookedFactory(InternalNettyChannelCredentials.toNegotiator(credentials), hook));

@@ -17,9 +17,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Netty knows of one connection and gRPC does not tell: how many streams the server allows,
- * which event loop serves it, and what its socket reads. gRPC shows Netty's objects to the
- * credentials only.
+ * Gives access to facts about one connection that Netty knows but gRPC does not expose: the
+ * server's limit on concurrent streams, the event loop, the server's certificates, and the socket
+ * reads. gRPC shows Netty's objects only to the channel credentials, so the view is filled in by a
+ * {@link NegotiationHook}.
  */
 public final class NettyView {
   private static final Attributes.Key<NettyView> KEY =
@@ -30,8 +31,9 @@ public final class NettyView {
   private volatile @Nullable Channel socket;
 
   /**
-   * Returns the same credentials, for channels whose addresses have a view to fill. If a version of
-   * gRPC lacks these classes, which it keeps for itself, the views stay empty.
+   * Wraps {@code credentials} so that each new connection fills in the view that {@link #addTo} has
+   * attached to its address. This relies on internal classes of gRPC. If the gRPC version in use
+   * lacks them, the credentials are returned unchanged, and the views stay empty.
    */
   public static ChannelCredentials observedBy(ChannelCredentials credentials) {
     try {
@@ -47,8 +49,8 @@ public final class NettyView {
   }
 
   /**
-   * Returns the server's limit of streams, or {@link Integer#MAX_VALUE} if there is none. The
-   * server sends it before gRPC reports that the connection is ready.
+   * Returns the server's limit on concurrent streams, or {@link Integer#MAX_VALUE} if there is none
+   * or it is unknown. The server sends its limit before gRPC reports the connection as ready.
    */
   int maxStreams() {
     Http2Connection made = connection;
@@ -60,7 +62,10 @@ public final class NettyView {
     return eventLoop;
   }
 
-  /** Returns whether gRPC has started the connection, and no event loop has taken it yet. */
+  /**
+   * Returns whether gRPC has started to connect, but no event loop has taken over the connection
+   * yet.
+   */
   boolean isWaitingForEventLoop() {
     return connection != null && eventLoop == null;
   }
@@ -81,7 +86,10 @@ public final class NettyView {
     }
   }
 
-  /** Shows a handler what the socket reads from now on, before TLS has decrypted it. */
+  /**
+   * Adds {@code handler} at the front of the pipeline, where it sees all further socket reads
+   * before TLS has decrypted them.
+   */
   void observeReads(ChannelHandler handler) {
     Channel open = socket;
     if (open != null) {
@@ -89,7 +97,10 @@ public final class NettyView {
     }
   }
 
-  /** Closes the socket once its streams have ended. gRPC itself would wait for five seconds. */
+  /**
+   * Closes the socket as soon as its streams have ended. After a subchannel has been shut down,
+   * gRPC itself would keep the socket open for another 5 s.
+   */
   void closeSocket() {
     Channel open = socket;
     if (open != null && !open.eventLoop().isShuttingDown()) {

@@ -5,14 +5,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which endpoints an attempt may use.
+ * Tells the picker which endpoints an attempt may use.
  *
  * @param requiredMember which members can serve the attempt
- * @param previousAttempts the number of previous attempts at the same call; only the first attempt
+ * @param previousAttempts the number of previous attempts at the same call. Only the first attempt
  *     advances the round-robin cursor
- * @param avoided members to skip as long as another one is connected; must not be modified
- * @param pinned the only endpoint or member that may be used, or null for any
- * @param waitsForReady whether the attempt waits while no endpoint can be reached
+ * @param avoided members to skip as long as another member is connected; must not be modified
+ * @param pinned the only endpoint or member that may be used, or null if any may be used
+ * @param waitsForReady whether the attempt waits, instead of failing, while no endpoint can be
+ *     reached
  */
 public record PickRequest(
     RequiredMember requiredMember,

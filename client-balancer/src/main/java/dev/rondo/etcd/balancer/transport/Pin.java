@@ -5,13 +5,16 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only place to which a call may go.
+ * Restricts a call to one endpoint, to one member, or to one member at one endpoint.
  *
- * @param endpoint null for a member behind any endpoint
- * @param memberId 0 for any member behind the endpoint
+ * @param endpoint the required endpoint, or null if the member may be reached through any endpoint
+ * @param memberId the required member, or 0 if any member behind the endpoint will do
  */
 public record Pin(@Nullable Endpoint endpoint, long memberId) {
-  /** Returns whether the call may go here. At its endpoint, a server need not name its member. */
+  /**
+   * Returns whether the call may be sent to {@code member}. If the pin has an endpoint, a server at
+   * that endpoint is accepted even if its member ID is unknown.
+   */
   public boolean allows(MemberKey member) {
     if (endpoint == null) {
       return member.memberId() == memberId;

@@ -18,11 +18,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Asks an HTTP proxy for a tunnel, and then leaves the pipeline. Until then gRPC does not learn
- * that the socket is connected, so TLS and HTTP/2 start inside the tunnel.
+ * A Netty handler that asks an HTTP proxy for a tunnel with {@code CONNECT}, and removes itself
+ * from the pipeline once the tunnel is open. Until then it hides from gRPC that the socket is
+ * connected, so that TLS and HTTP/2 start inside the tunnel.
  */
 public final class ProxyHandshake extends ByteToMessageDecoder {
-  /** The attribute of an address that names the endpoint behind it. */
+  /** The address attribute that holds the endpoint to which the proxy should open the tunnel. */
   public static final Attributes.Key<Endpoint> TARGET =
       Attributes.Key.create("dev.rondo.etcd.target");
 
@@ -40,7 +41,7 @@ public final class ProxyHandshake extends ByteToMessageDecoder {
     this.next = next;
   }
 
-  /** Returns the same credentials, for connections that start with this handshake. */
+  /** Wraps {@code credentials} so that each new connection starts with this handshake. */
   public static ChannelCredentials before(ChannelCredentials credentials, HttpProxy proxy) {
     return NegotiationHook.add(
         credentials,
@@ -74,7 +75,7 @@ public final class ProxyHandshake extends ByteToMessageDecoder {
     } else if (end.find()) {
       in.skipBytes(end.end());
       context.fireChannelActive();
-      context.pipeline().remove(this); // passes on what the server has already sent
+      context.pipeline().remove(this); // forwards any data that followed the header
     } else if (response.length() > MAX_HEADER_BYTES) {
       fail(
           context,

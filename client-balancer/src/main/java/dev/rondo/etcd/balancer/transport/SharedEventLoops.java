@@ -18,24 +18,26 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loops of all connections. They start with the first connection, and end when the last
- * one is closed.
+ * The Netty event loops that all {@code Connection} objects in a class loader share. The loops are
+ * reference-counted: they are created for the first user, and shut down when the last user has
+ * closed them.
  *
- * <p>gRPC has event loops that all its channels share, but ends them a second after their last use.
- * If an application server has closed the class loader of the application by then, they cannot load
- * the classes for it, and stay forever.
+ * <p>gRPC has shared event loops too, but shuts them down one second after their last use. If an
+ * application server has closed the application's class loader by then, those loops cannot load the
+ * classes that they need to shut down, and keep running forever.
  */
 public final class SharedEventLoops implements AutoCloseable {
-  // both guarded by the class
+  // Both fields are guarded by SharedEventLoops.class.
   private static @Nullable SharedEventLoops current;
   private static int users;
 
   private final EventLoopGroup loops;
   private final Class<? extends Channel> channelType;
 
-  @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
+  @SuppressWarnings("deprecation") // the replacement from Netty 4.2 does not exist in 4.1
   private SharedEventLoops() {
-    // as many as gRPC has: Netty's default is two for each processor
+    // One thread per CPU core, as in gRPC, unless Netty's system property sets the number. Netty's
+    // own default would be two per core.
     int size =
         System.getProperty("io.netty.eventLoopThreads") == null
             ? NettyRuntime.availableProcessors()
@@ -50,7 +52,10 @@ public final class SharedEventLoops implements AutoCloseable {
     }
   }
 
-  /** Returns whether the application has Netty's epoll transport, which takes less CPU time. */
+  /**
+   * Returns whether the application has a working version of Netty's epoll transport, which uses
+   * less CPU time than NIO.
+   */
   private static boolean isEpollAvailable() {
     try {
       return Epoll.isAvailable() && fitsNetty();
@@ -59,7 +64,10 @@ public final class SharedEventLoops implements AutoCloseable {
     }
   }
 
-  /** An old native library loads, but lacks functions that a newer Netty calls when it connects. */
+  /**
+   * Returns whether epoll's native library is compatible with the other Netty jars. An old native
+   * library loads without an error, but lacks functions that a newer Netty calls when it connects.
+   */
   private static boolean fitsNetty() {
     try {
       Class.forName("io.netty.channel.unix.Errors", true, Epoll.class.getClassLoader());
@@ -75,7 +83,10 @@ public final class SharedEventLoops implements AutoCloseable {
     }
   }
 
-  /** Returns the event loops for a connection, which has to close them once. */
+  /**
+   * Returns the shared event loops, and creates them if necessary. The caller must call {@link
+   * #close} exactly once.
+   */
   public static synchronized SharedEventLoops open() {
     SharedEventLoops loops = current == null ? new SharedEventLoops() : current;
     current = loops;
@@ -84,19 +95,26 @@ public final class SharedEventLoops implements AutoCloseable {
   }
 
   /**
-   * Gives a channel the next of these event loops. With several, gRPC would set the deadline of
-   * each call on another one, and wake it for that.
+   * Assigns one of the event loops to a channel, in round-robin order. If the channel had the whole
+   * group, gRPC would schedule each call's deadline timer on a different loop from the one that
+   * does the I/O, and so wake a second thread for every call.
    */
   public void addTo(NettyChannelBuilder builder) {
     builder.eventLoopGroup(loops.next()).channelType(channelType, InetSocketAddress.class);
   }
 
-  /** Returns whether one of the event loops has ended. Netty goes on giving it new connections. */
+  /**
+   * Returns whether one of the event loops has terminated or is shutting down. Netty does not skip
+   * such a loop, and keeps assigning new connections to it.
+   */
   public boolean hasEndedLoop() {
     return StreamSupport.stream(loops.spliterator(), false).anyMatch(EventExecutor::isShuttingDown);
   }
 
-  /** Ends the event loops, and waits for that, unless other connections use them. */
+  /**
+   * Releases the caller's reference. If it was the last one, shuts the event loops down and waits
+   * for them to terminate.
+   */
   @Override
   public void close() {
     synchronized (SharedEventLoops.class) {

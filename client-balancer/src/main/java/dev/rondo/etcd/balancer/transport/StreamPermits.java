@@ -6,36 +6,42 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Lets no more attempts use a connection than the server allows streams on it. gRPC would queue the
- * others behind the connection, where a probe would wait with them, and where nobody can tell
- * whether they were sent.
+ * Keeps the number of attempts on a connection below the server's limit on concurrent HTTP/2
+ * streams, and reserves some streams for probes. Without this class, gRPC would queue the excess
+ * calls inside the connection. Probes would then wait in the same queue, and the client could not
+ * tell which of the calls had been sent.
  *
- * <p>Attempts wait in the order of their arrival. Long-lived streams, such as watches, are first,
- * because a lease may depend on them. They leave a quarter of the permits to calls, which would
- * wait forever otherwise.
+ * <p>Waiting attempts get permits in the order of their arrival. Long-lived streams, such as
+ * watches and lease renewals, take priority over calls, because a lease may depend on them. They
+ * may hold at most three quarters of the permits, since calls could otherwise wait forever.
+ * Thread-safe.
  */
 final class StreamPermits {
   /**
-   * The streams that are left for the balancer's probes. Ten requests of all kinds may be in
-   * flight. Behind a balancer of requests, those for the status and the quorum may have seven
-   * copies each.
+   * The maximum number of streams that are reserved for probes. Up to ten probes of different kinds
+   * may be in flight. Behind an L7 load balancer, the status probe and the quorum probe may each
+   * have seven more copies, which makes 24.
    */
   private static final int MAX_RESERVED = 24;
 
-  /** Probes get only half of a low limit, but enough for status, quorum and health check. */
+  /**
+   * The minimum number of streams that are reserved for probes. If the server's limit is low,
+   * probes get only half of it, but always enough for a status probe, a quorum probe and a gRPC
+   * health check.
+   */
   private static final int MIN_RESERVED = 3;
 
   private final int permits; // Integer.MAX_VALUE if the server has no limit
   private final int streamPermits;
 
-  // all guarded by this
+  // The three sets and the counter are guarded by this.
   private final Set<CallAttempt> holders = new HashSet<>();
   private final Set<CallAttempt> waitingStreams = new LinkedHashSet<>();
   private final Set<CallAttempt> waitingCalls = new LinkedHashSet<>();
-  private int streams; // the number of holders that are long-lived
+  private int streams; // how many of the holders are long-lived streams
 
   private volatile boolean areAllTaken;
-  private volatile boolean areStreamsTaken; // those that long-lived streams may use
+  private volatile boolean areStreamsTaken; // whether long-lived streams have used up their share
 
   /** Creates permits for a connection on which the server allows {@code limit} streams. */
   StreamPermits(int limit) {
@@ -44,7 +50,7 @@ final class StreamPermits {
     streamPermits = Math.max(1, permits - permits / 4);
   }
 
-  /** Returns whether the server has a limit. */
+  /** Returns whether the server limits the number of concurrent streams. */
   boolean areLimited() {
     return permits != Integer.MAX_VALUE;
   }
@@ -54,7 +60,10 @@ final class StreamPermits {
     return areAllTaken || (areStreamsTaken && kind == CallAttempt.Kind.STREAM);
   }
 
-  /** Returns whether the attempt has a permit now. If not, it waits for one. */
+  /**
+   * Requests a permit, and returns whether the attempt holds one. If it does not, the attempt stays
+   * in the queue.
+   */
   synchronized boolean acquire(CallAttempt attempt) {
     if (!holders.contains(attempt)) {
       (isStream(attempt) ? waitingStreams : waitingCalls).add(attempt);
@@ -64,8 +73,8 @@ final class StreamPermits {
   }
 
   /**
-   * Takes back the permit of an attempt, or its place in the queue. Returns whether waiting
-   * attempts have got permits.
+   * Releases an attempt's permit, or removes the attempt from the queue. Returns whether a waiting
+   * attempt has received a permit as a result.
    */
   synchronized boolean release(CallAttempt attempt) {
     if (holders.remove(attempt)) {

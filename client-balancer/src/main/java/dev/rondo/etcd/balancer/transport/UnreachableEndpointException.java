@@ -5,8 +5,9 @@ import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import io.grpc.Status;
 
 /**
- * Carries the reason why an endpoint is not connected to a call that may use no other. A plain
- * status would not do: gRPC turns some codes from a picker into {@code INTERNAL}.
+ * Tells a call that is pinned to one endpoint why that endpoint is not connected. The reason is
+ * passed as the cause of an {@code UNAVAILABLE} status. It cannot be the status itself, because
+ * gRPC turns some status codes from a picker into {@code INTERNAL}.
  */
 public final class UnreachableEndpointException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -18,7 +19,10 @@ public final class UnreachableEndpointException extends Exception {
     this.failure = failure;
   }
 
-  /** Returns the status for a call to {@code endpoint}, where connecting ended with {@code why}. */
+  /**
+   * Returns the status for a call that is pinned to {@code endpoint}, after the attempt to connect
+   * to that endpoint has failed with {@code why}.
+   */
   public static Status status(Endpoint endpoint, Status why) {
     return Status.UNAVAILABLE.withCause(
         new UnreachableEndpointException(FailureReason.failure(endpoint, why)));
