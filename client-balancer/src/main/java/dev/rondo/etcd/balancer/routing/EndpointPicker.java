@@ -88,7 +88,7 @@ public final class EndpointPicker extends SubchannelPicker {
     }
     PickRequest request = attempt.request();
     if (request.pinned() != null) {
-      return pick(attempt, only(request.pinned()));
+      return pick(attempt, pinnedConnection(request.pinned()));
     }
     if (outageStatus != null && !request.waitsForReady()) {
       return PickResult.withDrop(outageStatus);
@@ -97,7 +97,7 @@ public final class EndpointPicker extends SubchannelPicker {
     Token token = attempt.token();
     for (EndpointConnection connection : suitable) {
       if (token != null && !token.isKnownAt(connection.member())) {
-        return pick(attempt, knowing(token, suitable, request));
+        return pick(attempt, preferKnowingToken(token, suitable, request));
       }
     }
     return pick(attempt, suitable);
@@ -109,7 +109,7 @@ public final class EndpointPicker extends SubchannelPicker {
    * have to forward a write to the leader. If none of those qualifies either, returns {@code
    * suitable}.
    */
-  private List<EndpointConnection> knowing(
+  private List<EndpointConnection> preferKnowingToken(
       Token token, List<EndpointConnection> suitable, PickRequest request) {
     Predicate<EndpointConnection> isPreferred =
         connection ->
@@ -128,7 +128,7 @@ public final class EndpointPicker extends SubchannelPicker {
    * dropped.
    */
   private PickResult pickForUnknown() {
-    List<EndpointConnection> connections = sound(targets.voters());
+    List<EndpointConnection> connections = preferHealthy(targets.voters());
     return connections.isEmpty()
         ? PickResult.withNoResult()
         : strategy(RequiredMember.VOTERS).choose(connections).pick();
@@ -142,7 +142,7 @@ public final class EndpointPicker extends SubchannelPicker {
       }
       attempt.leaveStreamSource();
     }
-    return connections.isEmpty() ? none(attempt) : choose(attempt, connections).pick(attempt);
+    return connections.isEmpty() ? waitOrFail(attempt) : choose(attempt, connections).pick(attempt);
   }
 
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
@@ -186,7 +186,7 @@ public final class EndpointPicker extends SubchannelPicker {
   private List<EndpointConnection> preferred(RequiredMember requiredMember, PickRequest request) {
     List<EndpointConnection> connections = targets.of(requiredMember);
     if (request.avoided().isEmpty()) {
-      return sound(connections);
+      return preferHealthy(connections);
     }
     List<EndpointConnection> current =
         prefer(
@@ -195,11 +195,12 @@ public final class EndpointPicker extends SubchannelPicker {
                 !RoutingRules.isOvertaken(connection.health().verdict())
                     || (requiredMember == RequiredMember.LEADER
                         && connection.health().isCorrupt()));
-    return sound(prefer(current, connection -> !request.avoided().contains(connection.member())));
+    return preferHealthy(
+        prefer(current, connection -> !request.avoided().contains(connection.member())));
   }
 
   /** Returns the connections to healthy members, or all connections if no member is healthy. */
-  private static List<EndpointConnection> sound(List<EndpointConnection> connections) {
+  private static List<EndpointConnection> preferHealthy(List<EndpointConnection> connections) {
     return prefer(connections, connection -> RoutingRules.isSound(connection.health().verdict()));
   }
 
@@ -216,7 +217,7 @@ public final class EndpointPicker extends SubchannelPicker {
   }
 
   /** Returns a list with the oldest connection that a pinned call may use, or an empty list. */
-  private List<EndpointConnection> only(Pin pinned) {
+  private List<EndpointConnection> pinnedConnection(Pin pinned) {
     return targets.all().stream().filter(each -> pinned.allows(each.member())).limit(1).toList();
   }
 
@@ -230,7 +231,7 @@ public final class EndpointPicker extends SubchannelPicker {
    * that the error is not outdated, and that an application that retries without a backoff does not
    * spin.
    */
-  private PickResult none(CallAttempt attempt) {
+  private PickResult waitOrFail(CallAttempt attempt) {
     Pin pin = attempt.request().pinned();
     Endpoint pinned = pin == null ? null : pin.endpoint();
     Status failure = pinned == null ? null : failures.get(pinned);

@@ -71,7 +71,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private int evictions; // confined to gRPC's synchronization context
   private int copies; // confined to gRPC's synchronization context
   // The age at which a planned failover is enforced. Confined to gRPC's synchronization context.
-  private long staysUntil;
+  private long plannedMoveDeadline;
 
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
@@ -293,7 +293,7 @@ public final class AttemptStream extends ClientStreamTracer {
   void planMove(Status why) {
     MonitoredStream stream = attempt.monitoredStream();
     if (stream != null) {
-      staysUntil = age() + MoveLimits.PLANNED_MOVE;
+      plannedMoveDeadline = age() + MoveLimits.PLANNED_MOVE;
       stream.planMove(() -> attempt.evict(why));
     }
   }
@@ -304,7 +304,7 @@ public final class AttemptStream extends ClientStreamTracer {
    * owner's time is up. Must be called at each tick until the stream has ended.
    */
   public void leave(Status why) {
-    if (staysUntil == 0) {
+    if (plannedMoveDeadline == 0) {
       planMove(why);
     } else if (!isPreparingMove()) {
       evict(why);
@@ -312,7 +312,7 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   boolean isPreparingMove() {
-    return age() < staysUntil && attempt.evictionReason() == null;
+    return age() < plannedMoveDeadline && attempt.evictionReason() == null;
   }
 
   /**

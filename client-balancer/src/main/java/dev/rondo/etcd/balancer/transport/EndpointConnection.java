@@ -56,7 +56,7 @@ public final class EndpointConnection {
    * connection does not lead to an L7 load balancer. If a load balancer chooses among three members
    * at random, six responses all come from the same member only once in 243 times.
    */
-  private static final int RESPONSES_TO_TELL = 6;
+  private static final int RESPONSES_TO_RULE_OUT_BALANCER = 6;
 
   private final Subchannel subchannel;
   private final MemberHealth health;
@@ -71,7 +71,7 @@ public final class EndpointConnection {
   private volatile MemberKey member;
   private volatile Runnable onOtherMember = () -> {};
   private volatile Runnable onOtherCluster = () -> {};
-  private final AtomicInteger responsesToTell = new AtomicInteger();
+  private final AtomicInteger responsesToRuleOutBalancer = new AtomicInteger();
   private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
   private volatile long firstMemberId; // from the first response that has one; 0 until then
   private volatile long firstClusterId; // from the first response that has one; 0 until then
@@ -124,7 +124,7 @@ public final class EndpointConnection {
    *     enough responses have come from the same member
    */
   public void watchSenders(boolean mayBeBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
-    responsesToTell.set(mayBeBalancer ? RESPONSES_TO_TELL : 0);
+    responsesToRuleOutBalancer.set(mayBeBalancer ? RESPONSES_TO_RULE_OUT_BALANCER : 0);
     this.onOtherMember = onOtherMember;
     this.onOtherCluster = onOtherCluster;
   }
@@ -134,7 +134,7 @@ public final class EndpointConnection {
    * responses to show that all requests reach the same member.
    */
   public boolean mayBeBalancer() {
-    return responsesToTell.get() > 0;
+    return responsesToRuleOutBalancer.get() > 0;
   }
 
   /**
@@ -155,7 +155,7 @@ public final class EndpointConnection {
     }
     long memberId = header.getMemberId();
     if (memberId != 0 && mayBeBalancer()) {
-      responsesToTell.decrementAndGet();
+      responsesToRuleOutBalancer.decrementAndGet();
     }
     if (firstMemberId == 0) {
       firstMemberId = memberId;
@@ -450,7 +450,7 @@ public final class EndpointConnection {
   public void becomeReady(long memberId, Duration roundTrip) {
     member = new MemberKey(endpoint(), memberId);
     if (memberId == 0) {
-      responsesToTell.set(0); // without a member ID, responses cannot be compared
+      responsesToRuleOutBalancer.set(0); // without a member ID, responses cannot be compared
     }
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());

@@ -21,11 +21,11 @@ public final class MessageMemory {
    * The direct memory limit at or below which messages are buffered on the heap, provided that the
    * heap is larger.
    */
-  private static final long LITTLE = 64 << 20;
+  private static final long LOW_DIRECT_MEMORY = 64 << 20;
 
   private static final long HEAP = Runtime.getRuntime().maxMemory();
   private static final long DIRECT = maxDirectMemory();
-  private static final boolean IS_ON_HEAP = DIRECT <= LITTLE && DIRECT < HEAP;
+  private static final boolean IS_ON_HEAP = DIRECT <= LOW_DIRECT_MEMORY && DIRECT < HEAP;
 
   private MessageMemory() {}
 

@@ -58,7 +58,7 @@ public final class SharedEventLoops implements AutoCloseable {
    */
   private static boolean isEpollAvailable() {
     try {
-      return Epoll.isAvailable() && fitsNetty();
+      return Epoll.isAvailable() && isEpollCompatible();
     } catch (LinkageError e) {
       return false;
     }
@@ -68,7 +68,7 @@ public final class SharedEventLoops implements AutoCloseable {
    * Returns whether epoll's native library is compatible with the other Netty jars. An old native
    * library loads without an error, but lacks functions that a newer Netty calls when it connects.
    */
-  private static boolean fitsNetty() {
+  private static boolean isEpollCompatible() {
     try {
       Class.forName("io.netty.channel.unix.Errors", true, Epoll.class.getClassLoader());
       return true;
