@@ -83,7 +83,8 @@ class BrokenChannelTest {
       assertThatThrownBy(() -> get(hasty))
           .isInstanceOfSatisfying(
               EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.UNAVAILABLE))
-          .hasMessageContaining("gRPC gave up its channel (thrown by the test)");
+          .hasMessageContaining(
+              "the gRPC channel has failed, and the client is replacing it (thrown by the test)");
 
       assertThat(events).hasSizeBetween(2, 10); // after 0, 20, 40, 80 and 160 ms
       isBroken = false;
