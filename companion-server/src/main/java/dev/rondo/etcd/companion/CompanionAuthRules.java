@@ -1,20 +1,24 @@
 package dev.rondo.etcd.companion;
 
 /**
- * Who may make which request while authentication is on; see {@link
- * CompanionClusterBuilder#authRules}. The permissions for keys are the same under all rules.
+ * Selects which etcd version's permission rules apply while authentication is enabled. The rules
+ * decide who may make administrative and lease requests. Permissions for keys work in the same way
+ * under all rules.
+ *
+ * @see CompanionClusterBuilder#authRules
  */
 public enum CompanionAuthRules {
   /**
-   * The rules of etcd 3.5.16, and the default. Anybody, even without a login, may compact, raise
-   * alarms, move the leader, and grant, list and renew leases.
+   * The rules of etcd 3.5.16, which are the default. Any client, even an unauthenticated one, may
+   * compact, raise alarms, move the leader, and grant, list and renew leases.
    */
   ETCD_3_5,
 
   /**
-   * The rules of etcd 3.7. Leases, the member list and the status need a login. Renewing and
-   * listing leases need permissions for their keys. Only root may compact, change alarms and move
-   * the leader. A token may follow the word {@code Bearer}.
+   * The rules of etcd 3.7. Lease requests, the member list and a member's status require
+   * authentication. To renew or list leases, a user also needs permissions for the keys that are
+   * attached to those leases. Only root may compact, raise or disarm alarms, and move the leader.
+   * Members accept a token both with and without the prefix {@code Bearer}.
    */
   ETCD_3_7
 }

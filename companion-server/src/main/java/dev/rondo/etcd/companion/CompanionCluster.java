@@ -37,7 +37,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An etcd-compatible cluster in this JVM. Its members can be killed, paused and isolated.
+ * An etcd-compatible cluster that runs inside this JVM, for tests, development and demos. A test
+ * can kill, pause, isolate or slow down each {@linkplain CompanionMember member}. Use etcd itself
+ * in production.
  *
  * <pre>{@code
  * try (var cluster = CompanionCluster.builder().members(3).start()) {
@@ -47,13 +49,17 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The cluster keeps its data in memory until it is closed, and beyond that in a {@linkplain
- * CompanionClusterBuilder#dataDir data directory}. A killed member has its data again after a
- * restart. {@link #close} stops all members and releases all threads, ports and files. This class
- * is for tests, development and demos; use etcd in production. It is thread-safe.
+ * <p>The cluster keeps its data in memory, so the data is lost when the cluster is closed, unless
+ * you configure a {@linkplain CompanionClusterBuilder#dataDir data directory}. In both cases, a
+ * killed member still has its data when it restarts. {@link #close} stops all members and releases
+ * all threads, ports and files.
  *
- * <p>Responses are the same as those of etcd 3.5. One known difference: a member that is added as a
- * voter counts towards the quorum only after it has started and caught up.
+ * <p>The cluster responds to requests as etcd 3.5 does. One known difference is that a newly added
+ * voting member counts towards the quorum only after it has started and caught up.
+ *
+ * <p>This class is thread-safe.
+ *
+ * @see CompanionExtension
  */
 public final class CompanionCluster implements AutoCloseable {
   /** The etcd version that members report. */
@@ -79,7 +85,7 @@ public final class CompanionCluster implements AutoCloseable {
     this.memberFactory = new MemberFactory(settings, resources, failures);
   }
 
-  /** Returns a builder for a cluster with one member. */
+  /** Returns a builder with the default settings, which start a cluster with one member. */
   public static CompanionClusterBuilder builder() {
     return new CompanionClusterBuilder();
   }
@@ -235,34 +241,42 @@ public final class CompanionCluster implements AutoCloseable {
 
   /**
    * Returns the {@linkplain CompanionMember#endpoint client URL} of each member, in the order in
-   * which they joined.
+   * which the members joined the cluster.
    */
   public List<String> endpoints() {
     return members.stream().map(CompanionMember::endpoint).toList();
   }
 
   /**
-   * Returns the one URL at which the {@linkplain CompanionClusterBuilder#front front} offers all
-   * members, if there is a front. Clients use it in place of the {@link #endpoints}.
+   * Returns the URL of the {@linkplain CompanionClusterBuilder#front load balancer in front of the
+   * members}, or an empty result if none was configured. To test behind the load balancer, give
+   * your client this URL instead of the {@link #endpoints}.
    */
   public Optional<String> frontEndpoint() {
     return Optional.ofNullable(front).map(ClusterFront::endpoint);
   }
 
-  /** Returns a member by its number, starting at 0. */
+  /**
+   * Returns the member with the given number. Members are numbered from 0, in the order of {@link
+   * #members}.
+   */
   public CompanionMember member(int number) {
     return members.get(number);
   }
 
-  /** Returns all members in the order in which they joined, including those that are down. */
+  /**
+   * Returns all members in the order in which they joined the cluster, including members that are
+   * down.
+   */
   public List<CompanionMember> members() {
     return List.copyOf(members);
   }
 
   /**
-   * Waits until all members that are running, not paused and not isolated follow the same leader.
+   * Waits until the cluster has a leader and all members follow that leader. Members that are down,
+   * paused or isolated are ignored.
    *
-   * @throws IllegalStateException if that takes longer than {@code atMost}
+   * @throws IllegalStateException if the cluster is not ready within {@code atMost}
    */
   public void awaitReady(Duration atMost) {
     await("the cluster to become ready", atMost, this::isReady);
@@ -277,19 +291,20 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Ends all faults: resumes, heals and restarts the members, and waits until the cluster is ready.
-   * Members that a client has removed stay down.
+   * Ends all injected faults, and waits until the cluster is {@linkplain #awaitReady ready}. This
+   * method resumes paused members, {@linkplain CompanionMember#heal heals} all members, and
+   * restarts members that are down. Members that a client has removed from the cluster stay down.
    *
-   * @throws IllegalStateException if the cluster does not get ready
+   * @throws IllegalStateException if the cluster does not become ready
    */
   public void repair() {
     repair.run();
   }
 
   /**
-   * Returns the current leader.
+   * Returns the current leader. A member that is paused or isolated does not count as the leader.
    *
-   * @throws IllegalStateException if there is none; {@link #awaitLeader} waits for one
+   * @throws IllegalStateException if there is no leader; use {@link #awaitLeader} to wait for one
    */
   public CompanionMember leader() {
     return currentLeader()
@@ -308,9 +323,10 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Waits up to 30 seconds for a leader that is neither paused nor isolated, and returns it.
+   * Waits up to 30 seconds for a leader that is neither paused nor isolated, and returns that
+   * leader.
    *
-   * @throws IllegalStateException if there is none within that time
+   * @throws IllegalStateException if there is no such leader after 30 seconds
    */
   public CompanionMember awaitLeader() {
     await("a leader", DEFAULT_TIMEOUT, () -> currentLeader().isPresent());
@@ -318,7 +334,8 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership to a member, numbered from 0. Returns when that member is the leader.
+   * Transfers the leadership to the member with the given number, and waits until that member is
+   * the leader. Members are numbered from 0.
    *
    * @throws IllegalStateException if the member is down, is a learner, or does not become the
    *     leader within 30 seconds
@@ -334,12 +351,18 @@ public final class CompanionCluster implements AutoCloseable {
     await(target + " to become the leader", DEFAULT_TIMEOUT, target::isLeader);
   }
 
-  /** Returns the link from one member to another, both numbered from 0. */
+  /**
+   * Returns the one-way network link between the members with the given numbers, on which you can
+   * drop or delay messages. Members are numbered from 0.
+   */
   public CompanionLink link(int from, int to) {
     return link(member(from), member(to));
   }
 
-  /** Returns the link from one member to another. */
+  /**
+   * Returns the one-way network link from one member to another, on which you can drop or delay
+   * messages.
+   */
   public CompanionLink link(CompanionMember from, CompanionMember to) {
     if (from == to) {
       throw new IllegalArgumentException(
@@ -348,7 +371,10 @@ public final class CompanionCluster implements AutoCloseable {
     return new MemberLink(resources.faults(), eventLog, from, to);
   }
 
-  /** Adds a voting member and starts it. Returns when it has caught up and votes. */
+  /**
+   * Adds a voting member to the cluster and starts it. Returns when the new member has caught up
+   * and can vote.
+   */
   public CompanionMember addMember() {
     var added = add(false);
     await(
@@ -359,8 +385,9 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Adds a learner and starts it. Returns when the learner follows the leader, which may be before
-   * it has caught up. Clients can promote it once it has caught up.
+   * Adds a learner (a non-voting member) to the cluster and starts it. Returns when the learner
+   * follows the leader, which may be before the learner has caught up. Once the learner has caught
+   * up, a client can promote it to a voting member.
    */
   public CompanionMember addLearner() {
     var added = add(true);
@@ -403,11 +430,13 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a member that a client has already added to the cluster. Returns without waiting for the
-   * member to follow the leader.
+   * Starts a member that an etcd client has already added to the cluster with a {@code MemberAdd}
+   * request. Returns without waiting for the new member to follow the leader.
    *
    * @param peerUrl the peer URL with which the client added the member
-   * @throws IllegalStateException if no such member was added, or if it was started already
+   * @param description sets the new member's options, such as its name and address
+   * @throws IllegalStateException if no member with this peer URL has been added, or if that member
+   *     has already been started
    */
   public synchronized CompanionMember join(
       String peerUrl, Consumer<CompanionMemberOptions> description) {
@@ -441,8 +470,8 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Makes all members forget the tokens of all logins so far, so that clients must log in again.
-   * Watches that are running go on.
+   * Invalidates all authentication tokens that have been issued so far, on all members, so that
+   * clients must authenticate again. Watches that are already running continue.
    */
   public void forgetTokens() {
     eventLog.note("cluster", "invalidated all authentication tokens");
@@ -460,27 +489,33 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /**
-   * Writes the latest events of the cluster, up to 5000 lines, to a file. Events are starts, stops,
-   * faults and changes of the leader.
+   * Writes the last 5000 lines of the cluster's event log to a file. The log shows when members
+   * started and stopped, which faults were injected, and when the leader changed.
    */
   public void writeLog(Path file) throws IOException {
     eventLog.writeTo(file);
   }
 
-  /** Returns the latest 5000 starts, faults and elections of members, oldest first. */
+  /**
+   * Returns the last 5000 events, oldest first. The events show when members started and stopped,
+   * which faults were injected into members, and when the leader changed.
+   */
   public List<ClusterEvent> events() {
     return eventLog.events();
   }
 
-  /** Starts to record the calls of clients. Several recordings may be open at a time. */
+  /**
+   * Starts recording the calls that clients send to the members, until you close the returned
+   * recording. Several recordings may be open at the same time.
+   */
   public CallRecording recordCalls() {
     return recorder.open();
   }
 
   /**
-   * Returns the URL of the {@linkplain CompanionClusterBuilder#console console} if there is one,
-   * such as {@code http://127.0.0.1:2378}. For the page's buttons, append {@code /#token=} and the
-   * token.
+   * Returns the URL of the {@linkplain CompanionClusterBuilder#console console}, such as {@code
+   * http://127.0.0.1:2378}, or an empty result if no console was configured. To use the page's
+   * buttons, which inject faults, append {@code /#token=} and the console token to the URL.
    */
   public Optional<String> consoleUrl() {
     return Optional.ofNullable(consoleServer).map(ConsoleServer::url);
@@ -550,8 +585,8 @@ public final class CompanionCluster implements AutoCloseable {
   /**
    * Stops all members immediately and releases all threads, ports and files.
    *
-   * @throws IllegalStateException if a member cannot be stopped within 30 seconds, as may happen
-   *     after the heap was full
+   * @throws IllegalStateException if a member cannot be stopped within 30 seconds, which can happen
+   *     after the JVM has run out of memory
    */
   @Override
   public synchronized void close() {

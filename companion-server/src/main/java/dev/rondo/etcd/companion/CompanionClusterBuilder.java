@@ -25,6 +25,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Configures and starts a {@link CompanionCluster}. By default, the cluster has one member, which
  * listens on a free port of the loopback address without TLS.
+ *
+ * <pre>{@code
+ * CompanionCluster cluster =
+ *     CompanionCluster.builder().members(3).timings(Timings.FAST).start();
+ * }</pre>
+ *
+ * <p>A builder is not thread-safe.
  */
 public final class CompanionClusterBuilder {
   private static final Logger log = LoggerFactory.getLogger(CompanionCluster.class);
@@ -56,8 +63,9 @@ public final class CompanionClusterBuilder {
   CompanionClusterBuilder() {}
 
   /**
-   * Sets the number of members; the default is 1. Three members tolerate the failure of one, five
-   * members that of two. An even number tolerates no more failures than the odd number below it.
+   * Sets the number of members; the default is 1. A cluster of three members tolerates one failed
+   * member, and a cluster of five tolerates two. An even number of members tolerates no more
+   * failures than the next lower odd number.
    *
    * @param members 1 to 9
    */
@@ -70,15 +78,15 @@ public final class CompanionClusterBuilder {
     return this;
   }
 
-  /** Sets the election timeout and the heartbeat interval; the default is {@link Timings#CI}. */
+  /** Sets the Raft election timeout and heartbeat interval; the default is {@link Timings#CI}. */
   public CompanionClusterBuilder timings(Timings timings) {
     this.timings = timings;
     return this;
   }
 
   /**
-   * Serves clients over TLS; the default is plaintext. Members run in one JVM and need no TLS
-   * between each other.
+   * Makes the members serve clients over TLS; the default is plaintext. Traffic between members
+   * stays inside the JVM, and so needs no TLS.
    */
   public CompanionClusterBuilder tls(CompanionTls tls) {
     this.tls = tls;
@@ -86,8 +94,8 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Configures one member, numbered from 0, for example {@code member(0, member ->
-   * member.listen("127.0.0.1", 2379))}.
+   * Sets the options of the member with the given number, for example {@code member(0, member ->
+   * member.listen("127.0.0.1", 2379))}. Members are numbered from 0.
    */
   public CompanionClusterBuilder member(int member, Consumer<CompanionMemberOptions> options) {
     options.accept(memberOptions.computeIfAbsent(member, any -> new CompanionMemberOptions()));
@@ -95,8 +103,9 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the maximum size of a member's store in bytes; the default is 2 GiB, as in etcd. A write
-   * that would exceed it is refused and raises the {@code NOSPACE} alarm.
+   * Sets the storage quota, which is the maximum size of each member's store in bytes; the default
+   * is 2 GiB, as in etcd. A write that would exceed the quota is rejected and raises the {@code
+   * NOSPACE} alarm.
    */
   public CompanionClusterBuilder quota(long bytes) {
     if (bytes <= 0) {
@@ -107,8 +116,9 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets a {@link #quota} that is reached before the members fill the heap: the maximum heap
-   * divided by {@code 2 * members + 1}, and at most 2 GiB.
+   * Derives the {@link #quota} from the heap size, so that the cluster rejects writes before its
+   * data fills the heap. The quota is the maximum heap size divided by {@code 2 * members + 1}, but
+   * at most 2 GiB.
    */
   public CompanionClusterBuilder quotaFromHeap() {
     this.quota = OptionalLong.empty();
@@ -131,8 +141,8 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the maximum number of conditions, and of operations in each branch, of a transaction, as
-   * etcd's {@code --max-txn-ops} does; the default is 128.
+   * Sets the maximum number of conditions in a transaction, and the maximum number of operations in
+   * each of its branches, as etcd's {@code --max-txn-ops} does; the default is 128.
    *
    * @param operations at least 1
    */
@@ -145,16 +155,18 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Starts the cluster with this user, and with authentication on. By default, there are no users
-   * and authentication is off.
+   * Adds a user, and makes the cluster start with authentication enabled. By default, there are no
+   * users and authentication is disabled.
    *
-   * <p>The user {@code root} may do everything. Any other user gets a role of the same name, which
-   * may read and write the keys that begin with one of the prefixes. Without a call for {@code
-   * root}, its password is random.
+   * <p>The user {@code root} may do everything. Any other user gets a role with the same name as
+   * the user, which may read and write the keys under the given prefixes. If you add other users
+   * but not {@code root}, then {@code root} is created with a random password.
    *
-   * <p>A {@link #dataDir} that has ever had a user or a role keeps those that it has.
+   * <p>If the {@link #dataDir} has ever contained a user or a role, this method has no effect: the
+   * cluster keeps the stored users and roles.
    *
-   * @param prefixes none for {@code root}; the empty prefix stands for all keys
+   * @param prefixes the key prefixes that the user may access; the empty prefix stands for all
+   *     keys. Pass no prefixes for {@code root}.
    */
   public CompanionClusterBuilder user(String name, String password, String... prefixes) {
     this.users = users.with(name, password, List.of(prefixes));
@@ -162,8 +174,8 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets how long the token of a login lasts after its last use at a member, as etcd's {@code
-   * --auth-token-ttl} does; the default is 5 minutes.
+   * Sets how long a member accepts an authentication token after the token was last used at that
+   * member, as etcd's {@code --auth-token-ttl} does; the default is 5 minutes.
    */
   public CompanionClusterBuilder tokenTtl(Duration ttl) {
     this.tokenTtl = positive("tokenTtl", ttl);
@@ -171,10 +183,12 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets who may make which request while authentication is on. The default is {@link
-   * CompanionAuthRules#ETCD_3_5}. To test a role for a current etcd, choose {@link
-   * CompanionAuthRules#ETCD_3_7}. The version that members report does not change, and a data
-   * directory does not keep the rules.
+   * Selects which etcd version's permission rules apply while authentication is enabled. The
+   * default is {@link CompanionAuthRules#ETCD_3_5}. To test whether a role has enough permissions
+   * for a current etcd release, choose {@link CompanionAuthRules#ETCD_3_7}.
+   *
+   * <p>This setting does not change the etcd version that members report. It is not stored in the
+   * {@link #dataDir}, so set it at each start.
    */
   public CompanionClusterBuilder authRules(CompanionAuthRules rules) {
     this.authRules = requireNonNull(rules, "rules");
@@ -182,8 +196,8 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets how often a watch without events receives a progress notification, if it has requested
-   * them. The default is 10 minutes, as in etcd.
+   * Sets how often an idle watch receives a progress notification, if the client has requested
+   * progress notifications for that watch. The default is 10 minutes, as in etcd.
    */
   public CompanionClusterBuilder watchProgressInterval(Duration interval) {
     this.watchProgressInterval = positive("watchProgressInterval", interval);
@@ -191,8 +205,9 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets how often the leader replicates the remaining time of leases, so that a new leader does
-   * not start again with the full TTL. The default is 5 minutes, as in etcd.
+   * Sets how often the leader replicates the remaining TTL of each lease to the other members.
+   * These checkpoints keep a new leader from resetting the leases to their full TTL. The default is
+   * 5 minutes, as in etcd.
    */
   public CompanionClusterBuilder leaseCheckpointInterval(Duration interval) {
     this.leaseCheckpointInterval = positive("leaseCheckpointInterval", interval);
@@ -200,9 +215,9 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets whether a member checks that it could win an election before it starts one; the default is
-   * true. This keeps a member that returns from isolation from deposing the leader (Raft thesis,
-   * section 9.6).
+   * Enables or disables Raft's pre-vote, with which a member checks that it could win an election
+   * before it starts one; the default is true. Pre-vote keeps a member that rejoins the cluster
+   * after a partition from forcing the leader to step down (see section 9.6 of the Raft thesis).
    */
   public CompanionClusterBuilder preVote(boolean preVote) {
     this.preVote = preVote;
@@ -210,11 +225,12 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets how many heartbeat intervals a restarted member waits for its leader before it starts an
-   * election. By default, it waits for the whole election timeout.
+   * Sets how many heartbeat intervals a restarted member waits for a message from the leader before
+   * the member starts an election. By default, the member waits for the whole election timeout.
    *
-   * <p>With one interval, as in etcd before 3.4, a member behind a slow link deposes the leader
-   * whenever it restarts, unless there is a {@link #preVote}.
+   * <p>A value of 1 reproduces the behaviour of etcd before 3.4: unless {@link #preVote} is
+   * enabled, a member behind a slow link then forces the leader to step down each time the member
+   * restarts.
    *
    * @param ticks at least 1
    */
@@ -228,8 +244,8 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets whether membership changes that could cost the quorum are refused, as with etcd's flag
-   * {@code --strict-reconfig-check}; the default is true.
+   * Sets whether the cluster rejects membership changes that could cause a loss of quorum, as
+   * etcd's {@code --strict-reconfig-check} does; the default is true.
    */
   public CompanionClusterBuilder strictReconfiguration(boolean strict) {
     this.strictReconfiguration = strict;
@@ -237,12 +253,14 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the number of log entries after which a snapshot replaces them in the {@link #dataDir};
-   * the default is 20,000. If entries are large, that happens earlier: after 32 MB of entries, or
-   * after half the size of the last snapshot if that is more. Concurrent writes can share an entry.
+   * Sets after how many Raft log entries the cluster writes a snapshot to the {@link #dataDir},
+   * which replaces those entries; the default is 20,000. If the entries are large, the snapshot is
+   * written earlier: once the entries add up to 32 MB or to half the size of the previous snapshot,
+   * whichever is more. Concurrent writes can share one log entry.
    *
-   * <p>In memory, members keep a quarter as many entries, but between 2 and 32 MB. A member that is
-   * further behind receives a snapshot from the leader.
+   * <p>This setting also determines how much of the log each member keeps in memory: a quarter of
+   * this number of entries, but between 2 and 32 MB. A member that lags further behind receives a
+   * snapshot from the leader.
    */
   public CompanionClusterBuilder snapshotEntries(int entries) {
     if (entries < 1) {
@@ -253,13 +271,15 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Keeps the data in a directory, where the next cluster finds it: keys with their history, leases
-   * and members. By default, the data is in memory alone and ends with the cluster.
+   * Stores the cluster's data in a directory, so that the next cluster that starts on this
+   * directory has the same keys, key history, leases and members. By default, the data is only in
+   * memory and is lost when the cluster is closed.
    *
-   * <p>The directory is created if it does not exist. One cluster can use it at a time, and must
-   * have the number of {@link #members} with which it was created. Names and ports may change.
-   * Members that were added since then start too, numbered after the others in the order of their
-   * names, and those that were removed do not.
+   * <p>The directory is created if it does not exist. Only one cluster can use the directory at a
+   * time. Always set {@link #members} to the number with which the directory was created; member
+   * names and ports may change. Members that have been added since then are started too, and are
+   * numbered after the original members, in the order of their names. Members that have been
+   * removed are not started.
    */
   public CompanionClusterBuilder dataDir(Path directory) {
     this.dataDir = directory.toAbsolutePath();
@@ -267,9 +287,9 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets whether a write is forced to the disk of the {@link #dataDir} before it is acknowledged;
-   * the default is true. Without that, the data survives the end of the JVM, but a crash of the
-   * machine may lose or damage it.
+   * Sets whether each write is flushed to disk before it is acknowledged; the default is true. This
+   * setting matters only with a {@link #dataDir}. Without the flush, the data is still there after
+   * the JVM has exited, but a machine crash can lose or damage the data.
    */
   public CompanionClusterBuilder fsync(boolean fsync) {
     this.fsync = fsync;
@@ -277,11 +297,12 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Compacts the history at the start and every 5 minutes and keeps this many revisions, as etcd's
-   * {@code --auto-compaction-mode=revision} does. Replaces {@link #autoCompactOlderThan}. By
-   * default, only clients compact.
+   * Enables automatic compaction by revision count, as etcd's {@code
+   * --auto-compaction-mode=revision} does. At startup and then every 5 minutes, the cluster
+   * compacts its history and keeps the given number of revisions. Overrides an earlier call of
+   * {@link #autoCompactOlderThan}. By default, the cluster compacts only when a client requests it.
    *
-   * @param revisions at least 1
+   * @param revisions the number of revisions to keep, at least 1
    */
   public CompanionClusterBuilder autoCompactKeeping(long revisions) {
     if (revisions < 1) {
@@ -292,9 +313,10 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Compacts the history that is older than {@code retention}, as etcd's {@code
-   * --auto-compaction-mode=periodic} does: once in that time, and at least once an hour. Replaces
-   * {@link #autoCompactKeeping}. By default, only clients compact.
+   * Enables automatic compaction by age, as etcd's {@code --auto-compaction-mode=periodic} does.
+   * The cluster compacts the history that is older than {@code retention}. It does so once per
+   * retention period, and at least once an hour. Overrides an earlier call of {@link
+   * #autoCompactKeeping}. By default, the cluster compacts only when a client requests it.
    */
   public CompanionClusterBuilder autoCompactOlderThan(Duration retention) {
     this.autoCompaction = AutoCompaction.olderThan(positive("retention", retention));
@@ -302,11 +324,12 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the listener that is called when the running cluster cannot go on, for example because the
-   * disk or the heap is full. The message of the exception says why. By default, it is logged as an
-   * error.
+   * Sets the listener that is called when the running cluster has a fatal failure, for example
+   * because the disk or the heap is full. The listener receives an exception whose message gives
+   * the reason. By default, that message is logged as an error.
    *
-   * <p>The listener is called once, on a thread of its own. When it returns, the cluster closes.
+   * <p>The listener is called at most once, on a dedicated thread. When the listener returns, the
+   * cluster closes.
    */
   public CompanionClusterBuilder onFailure(Consumer<? super IllegalStateException> listener) {
     this.failureListener = listener;
@@ -314,12 +337,13 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Serves the console on 127.0.0.1: a page that shows the calls of clients, and faults by HTTP. By
-   * default, there is none. {@link CompanionCluster#consoleUrl} returns its address.
+   * Serves the console on 127.0.0.1. The console is a web page that shows the clients' calls,
+   * together with an HTTP API for injecting faults. By default, there is no console. {@link
+   * CompanionCluster#consoleUrl} returns the console's URL.
    *
-   * @param port 0 for any free port
-   * @param token what requests for faults must present: 1 to 200 ASCII letters, digits or {@code
-   *     ._~-}
+   * @param port the console's port, or 0 for any free port
+   * @param token the secret that a request must present to inject a fault: 1 to 200 ASCII letters,
+   *     digits or characters from {@code ._~-}
    */
   public CompanionClusterBuilder console(int port, String token) {
     this.console = new ConsoleSettings(port, token);
@@ -327,22 +351,24 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Also offers all members at one address, behind a load balancer on a free port. By default,
-   * there is none. {@link CompanionCluster#frontEndpoint} returns its address.
+   * Starts a load balancer in front of the members, on a free port. By default, there is no load
+   * balancer. {@link CompanionCluster#frontEndpoint} returns the load balancer's URL. The members
+   * remain reachable at their own URLs, and the member list does not show the load balancer.
    *
-   * <p>The front listens on the {@linkplain CompanionMemberOptions#listen host} of member 0, which
-   * is the loopback address by default. With {@link #tls}, the certificates of all members must be
-   * valid for that host, and {@link #start} refuses {@link CompanionFront#REQUESTS}. The member
-   * list does not show the front.
+   * <p>The load balancer listens on the {@linkplain CompanionMemberOptions#listen host} of member
+   * 0, which is the loopback address by default. With {@link #tls}, the certificates of all members
+   * must be valid for that host. {@link CompanionFront#REQUESTS} does not support TLS, so {@link
+   * #start} rejects that combination.
    */
   public CompanionClusterBuilder front(CompanionFront kind) {
     return front(kind, 0);
   }
 
   /**
-   * As {@link #front(CompanionFront)}, on this port.
+   * Starts a load balancer in front of the members, on the given port. See {@link
+   * #front(CompanionFront)} for details.
    *
-   * @param port 0 for any free port
+   * @param port the load balancer's port, or 0 for any free port
    */
   public CompanionClusterBuilder front(CompanionFront kind, int port) {
     this.front = new FrontSettings(Objects.requireNonNull(kind, "kind"), ListenUrl.checkPort(port));
@@ -358,10 +384,10 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Starts the cluster. Returns when it has a leader and all members serve clients.
+   * Starts the cluster, and waits until it has a leader and all members serve clients.
    *
-   * @throws IllegalStateException if that takes longer than 30 seconds, if a port is in use, if the
-   *     data directory cannot be used, or if the settings contradict each other
+   * @throws IllegalStateException if the cluster is not ready within 30 seconds, if a port is in
+   *     use, if the data directory cannot be used, or if the settings contradict each other
    */
   public CompanionCluster start() {
     return start(LocalDisk::open);
@@ -400,7 +426,7 @@ public final class CompanionClusterBuilder {
         disks);
   }
 
-  /** Returns the main settings, but no password. */
+  /** Returns a description of the main settings, which never includes passwords. */
   @Override
   public String toString() {
     return "CompanionClusterBuilder[members=%s, timings=%s, tls=%s, dataDir=%s]"

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A JUnit extension that starts a {@link CompanionCluster} for tests.
+ * A JUnit Jupiter extension that starts a {@link CompanionCluster} before your tests and closes it
+ * afterwards.
  *
  * <pre>{@code
  * @RegisterExtension static final CompanionExtension etcd = CompanionExtension.members(3);
@@ -35,13 +36,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }</pre>
  *
  * <p>If the field is static, all tests of the class and its nested classes share one cluster;
- * otherwise each test has a new one. A shared cluster keeps its data from test to test, but not its
- * faults: each test starts with all members up and healed, unless another test is still running.
- * Members that a client has removed stay down.
+ * otherwise each test gets a new cluster. A shared cluster keeps its data from one test to the
+ * next, but not its faults: the extension calls {@link CompanionCluster#repair} before each test,
+ * unless another test is running in parallel. Members that a client has removed from the cluster
+ * stay down.
  *
- * <p>After a failed test, the events of the cluster and a page with the test's last calls are
- * written to {@code target/companion-logs}, or {@code build/companion-logs} under Gradle, and the
- * paths are printed to standard error.
+ * <p>When a test fails, the extension saves the cluster's event log and an HTML page that shows the
+ * test's last calls. It writes both files to {@code target/companion-logs}, or to {@code
+ * build/companion-logs} with Gradle, and prints their paths to standard error.
  */
 public final class CompanionExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -56,13 +58,16 @@ public final class CompanionExtension
     this.builder = builder;
   }
 
-  /** Returns an extension for a cluster of this size with default settings. */
+  /**
+   * Returns an extension for a cluster with the given number of members and otherwise default
+   * settings.
+   */
   public static CompanionExtension members(int members) {
     return new CompanionExtension(CompanionCluster.builder().members(members));
   }
 
   /**
-   * Returns an extension for a configured cluster, such as {@code of(etcd ->
+   * Returns an extension for a cluster with custom settings, for example {@code of(etcd ->
    * etcd.members(3).timings(Timings.FAST))}.
    */
   public static CompanionExtension of(UnaryOperator<CompanionClusterBuilder> description) {
@@ -70,9 +75,10 @@ public final class CompanionExtension
   }
 
   /**
-   * Returns the cluster of the running test.
+   * Returns the cluster for the current test.
    *
-   * @throws IllegalStateException outside of tests
+   * @throws IllegalStateException if the extension has not started the cluster yet, or has already
+   *     closed it
    */
   public CompanionCluster cluster() {
     var running = cluster;

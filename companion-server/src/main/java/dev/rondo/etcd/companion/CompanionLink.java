@@ -3,17 +3,20 @@ package dev.rondo.etcd.companion;
 import java.time.Duration;
 
 /**
- * One direction of the network between two members: all requests and responses that one member
- * sends to the other. The opposite direction is a separate link. Clients do not use these links;
- * they see only the effect of faults on the cluster.
+ * A one-way network link between two members, on which a test can drop or delay messages. Get a
+ * link from {@link CompanionCluster#link(int, int)}.
+ *
+ * <p>The link carries all requests and responses that one member sends to the other. The opposite
+ * direction is a separate link. Client traffic does not use these links, so clients notice a link
+ * fault only through its effect on the cluster.
  */
 public interface CompanionLink {
-  /** Drops everything that is sent from now on, until {@link #heal}. */
+  /** Drops all messages that are sent on this link from now on, until you call {@link #heal}. */
   void drop();
 
-  /** Delays everything that is sent from now on, until {@link #heal}. */
+  /** Delays all messages that are sent on this link from now on, until you call {@link #heal}. */
   void delay(Duration delay);
 
-  /** Ends the faults that were set on this link. */
+  /** Ends the faults that {@link #drop} and {@link #delay} have set on this link. */
   void heal();
 }

@@ -15,9 +15,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a {@link CompanionCluster}. To clients, its faults look like those of a separate
- * process: a killed member resets connections and refuses new ones; a paused member keeps
- * connections open but does not respond. This class is thread-safe.
+ * A member of a {@link CompanionCluster}, with methods that inject faults into that member.
+ *
+ * <pre>{@code
+ * CompanionMember leader = cluster.leader();
+ * leader.pause();
+ * cluster.awaitLeader(); // the other members elect a new leader
+ * leader.resume();
+ * }</pre>
+ *
+ * <p>Although the member runs in this JVM, its faults look to clients like the faults of a separate
+ * etcd process. A killed member resets its connections and refuses new connections. A paused member
+ * keeps its connections open but does not respond.
+ *
+ * <p>This class is thread-safe.
  */
 public final class CompanionMember {
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -56,18 +67,18 @@ public final class CompanionMember {
     this.server = server;
   }
 
-  /** Returns the name, such as {@code m0}. */
+  /** Returns the member's name, such as {@code m0}. */
   public String name() {
     return name;
   }
 
-  /** Returns the member ID, as in response headers and the member list. */
+  /** Returns the member ID, which appears in response headers and in the member list. */
   public long id() {
     return id;
   }
 
   /**
-   * Returns the URL at which the member serves clients. It does not change when the member
+   * Returns the URL at which the member serves clients. The URL does not change when the member
    * restarts.
    */
   public String endpoint() {
@@ -75,8 +86,8 @@ public final class CompanionMember {
   }
 
   /**
-   * Returns the {@link #endpoint}, followed by the {@linkplain CompanionMemberOptions#alsoListen
-   * further URLs} at which the member serves clients.
+   * Returns all URLs at which the member serves clients: first the {@link #endpoint}, and then any
+   * {@linkplain CompanionMemberOptions#alsoListen additional URLs}.
    */
   public List<String> endpoints() {
     return urls.clients();
@@ -106,14 +117,15 @@ public final class CompanionMember {
     return initial;
   }
 
-  /** Returns whether the member is running. A paused member is running. */
+  /** Returns whether the member is running. A paused member counts as running. */
   public boolean isRunning() {
     return runningMember != null;
   }
 
   /**
-   * Returns whether the member considers itself the leader and is ready to serve as such. A member
-   * that was isolated may not have noticed its successor yet.
+   * Returns whether the member considers itself the leader and is ready to serve as the leader. An
+   * isolated member may still return true for a while after the other members have elected a new
+   * leader.
    */
   public boolean isLeader() {
     var now = runningMember;
@@ -199,10 +211,10 @@ public final class CompanionMember {
   }
 
   /**
-   * Kills the member immediately, as a power failure would: its connections are reset, and it does
-   * not transfer leadership. It keeps its data for {@link #restart}.
+   * Kills the member immediately, like a crash: its connections are reset, and a leader does not
+   * transfer its leadership first. The member keeps its data for a later {@link #restart}.
    *
-   * @throws IllegalStateException if the member is down already
+   * @throws IllegalStateException if the member is already down
    */
   public synchronized void kill() {
     running().engine().expectKill();
@@ -211,10 +223,10 @@ public final class CompanionMember {
   }
 
   /**
-   * Stops the member gracefully: a leader first transfers its leadership, then clients are asked to
-   * reconnect elsewhere, and calls in flight have one second to complete.
+   * Stops the member gracefully. A leader first transfers its leadership. The member then asks its
+   * clients to reconnect elsewhere, and gives calls in flight one second to complete.
    *
-   * @throws IllegalStateException if the member is down already
+   * @throws IllegalStateException if the member is already down
    */
   public synchronized void stop() {
     running();
@@ -239,8 +251,8 @@ public final class CompanionMember {
   }
 
   /**
-   * Starts the member again with its data. Kills it first if it is running. Returns when the member
-   * serves clients, which may be before it knows a leader.
+   * Starts the member again with its data. If the member is still running, it is killed first.
+   * Returns when the member serves clients, which may be before the member knows the leader.
    */
   public synchronized void restart() {
     if (runningMember != null) {
@@ -250,8 +262,8 @@ public final class CompanionMember {
   }
 
   /**
-   * Pauses the member: connections stay open and new ones are accepted, but neither clients nor
-   * other members receive responses.
+   * Freezes the member until you call {@link #resume}. Its connections stay open and it still
+   * accepts new connections, but it responds neither to clients nor to other members.
    *
    * @throws IllegalStateException if the member is down
    */
@@ -279,7 +291,8 @@ public final class CompanionMember {
   }
 
   /**
-   * Disconnects the member from all other members, in both directions. Clients can still reach it.
+   * Partitions the member from all other members, in both directions, until you call {@link #heal}.
+   * Clients can still reach the member.
    *
    * @throws IllegalStateException if the member is down
    */
@@ -297,14 +310,17 @@ public final class CompanionMember {
   }
 
   /**
-   * Makes the member answer its clients late, as if it were far away from them, until {@link
-   * #heal}. The member works as fast as before, but all that it sends to clients arrives {@code
-   * delay} later and in the same order: responses, messages and ends of streams, handshakes,
-   * answers to pings, and HTTP. The traffic between members is not affected.
+   * Delays the member's responses to clients until you call {@link #heal}, as if the member were
+   * far away from its clients. The member processes requests as fast as before, but everything that
+   * it sends to clients arrives {@code delay} later, in the original order. That includes
+   * responses, stream messages, stream closures, handshakes, ping acknowledgements and HTTP
+   * responses. Traffic between members is not affected.
    *
-   * <p>Another call replaces the delay, also for the responses that are held at that moment. A
-   * paused member holds its responses until it resumes. {@link #kill} loses them, and so does
-   * {@link #stop} after its second of grace. The member is still slow after a {@link #restart}.
+   * <p>Calling this method again replaces the delay, even for responses that the member is already
+   * holding back. A paused member holds back its responses until it is resumed. {@link #kill}
+   * discards the responses that are held back, and {@link #stop} discards any that are still held
+   * back after its grace period of one second. The delay remains in effect after a {@link
+   * #restart}.
    *
    * @param delay positive, and at most one hour
    * @throws IllegalStateException if the member is down
@@ -328,8 +344,9 @@ public final class CompanionMember {
   }
 
   /**
-   * Ends the member's isolation, its slowness, and all faults of single links from or to it. A slow
-   * member sends the responses that it holds immediately.
+   * Ends the effects of {@link #isolate} and {@link #slowDown}, and the faults on all {@linkplain
+   * CompanionLink links} from or to this member. Responses that {@code slowDown} has held back are
+   * sent immediately. This method does not resume a paused member or restart a member that is down.
    */
   public synchronized void heal() {
     note(ClusterEventType.HEALED, "healed");

@@ -11,8 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a single member. By default, a member is named {@code m} plus its number, such as
- * {@code m0}, and listens on a free port of 127.0.0.1.
+ * The options of a single member, which you set in {@link CompanionClusterBuilder#member} or {@link
+ * CompanionCluster#join}. By default, a member's name is {@code m} followed by the member's number,
+ * such as {@code m0}, and the member listens on a free port of 127.0.0.1.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class CompanionMemberOptions {
   private static final String LOOPBACK = "127.0.0.1";
@@ -50,12 +53,12 @@ public final class CompanionMemberOptions {
   }
 
   /**
-   * Adds a URL at which the member serves clients, in addition to the address of {@link #listen}.
-   * Faults act on all URLs of a member.
+   * Adds a URL at which the member serves clients, in addition to the address that {@link #listen}
+   * sets. Injected faults affect all of a member's URLs.
    *
-   * @param url such as {@code http://127.0.0.1:4001}, with port 0 for any free port. An {@code
-   *     https} URL needs a cluster with TLS. An {@code http} URL is served without TLS and without
-   *     client certificates, even in such a cluster.
+   * @param url a URL such as {@code http://127.0.0.1:4001}; port 0 selects any free port. An {@code
+   *     https} URL requires a cluster with TLS. An {@code http} URL is always served without TLS
+   *     and without client certificates, even if the cluster has TLS.
    */
   public CompanionMemberOptions alsoListen(String url) {
     furtherUrls.add(ListenUrl.parse(url, /* isForMetrics= */ false));
@@ -66,7 +69,7 @@ public final class CompanionMemberOptions {
    * Adds a URL at which the member serves only {@code /metrics}, {@code /health}, {@code /livez}
    * and {@code /readyz}, as etcd's {@code --listen-metrics-urls} does.
    *
-   * @param url as for {@link #alsoListen}
+   * @param url a URL in the form that {@link #alsoListen} accepts
    */
   public CompanionMemberOptions listenForMetrics(String url) {
     furtherUrls.add(ListenUrl.parse(url, /* isForMetrics= */ true));
@@ -74,11 +77,11 @@ public final class CompanionMemberOptions {
   }
 
   /**
-   * Sets the web pages that may call the member, as etcd's {@code --cors} does. By default, all
-   * requests from web pages are refused.
+   * Sets the origins of the web pages that may send requests to the member (CORS), as etcd's {@code
+   * --cors} does. By default, the member rejects all requests from web pages.
    *
-   * @param origins as browsers send them, such as {@code http://localhost:3000}, or {@code *} for
-   *     every site that a browser visits
+   * @param origins origins in the form in which browsers send them, such as {@code
+   *     http://localhost:3000}, or {@code *} to allow every site that the browser visits
    */
   public CompanionMemberOptions allowOrigins(List<String> origins) {
     if (!origins.stream().allMatch(ORIGIN.asMatchPredicate())) {
@@ -89,27 +92,36 @@ public final class CompanionMemberOptions {
     return this;
   }
 
-  /** Sets the client URL that the member list shows, such as that of a proxy. */
+  /**
+   * Sets the client URL that the member list shows for this member, for example the URL of a proxy.
+   */
   public CompanionMemberOptions advertise(String url) {
     return advertiseAll(List.of(url));
   }
 
-  /** Sets the client URLs that the member list shows; if there are none, it shows the endpoints. */
+  /**
+   * Sets the client URLs that the member list shows for this member. If {@code urls} is empty, the
+   * member list shows the URLs at which the member listens.
+   */
   public CompanionMemberOptions advertiseAll(List<String> urls) {
     this.advertised = urls.stream().map(url -> URI.create(url).toString()).toList();
     return this;
   }
 
   /**
-   * Sets the peer URL that the member list shows. It only identifies the member: members in one JVM
-   * need no sockets between them.
+   * Sets the peer URL that the member list shows for this member. The URL only identifies the
+   * member. Nothing listens there, because the members run in one JVM and communicate without
+   * sockets.
    */
   public CompanionMemberOptions peerUrl(String url) {
     this.peerUrl = URI.create(url).toString();
     return this;
   }
 
-  /** Sets a certificate and its private key for this member alone; the cluster must have TLS. */
+  /**
+   * Sets a server certificate and its private key for this member only, as PEM files. The cluster
+   * must be configured with {@linkplain CompanionClusterBuilder#tls TLS}.
+   */
   public CompanionMemberOptions identity(Path certificate, Path key) {
     this.identityFiles = IdentityFiles.of(certificate, key);
     return this;

@@ -7,8 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings with which members serve clients: server certificates and, optionally, the CA
- * for client certificates. All files are PEM; private keys are unencrypted PKCS#8, PKCS#1 or SEC 1.
+ * The TLS settings with which members serve clients: the server certificate and, for mutual TLS
+ * (mTLS), the CA that signs client certificates. All files are in PEM format. Private keys must be
+ * unencrypted, in PKCS#8, PKCS#1 or SEC 1 format.
  *
  * <pre>{@code
  * CompanionTls.builder()
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     .clientCa(Path.of("ca.pem"))
  *     .build()
  * }</pre>
+ *
+ * <p>Pass the result to {@link CompanionClusterBuilder#tls}. This class is immutable.
  */
 public final class CompanionTls {
   /** The files of a certificate chain and its private key. */
@@ -33,7 +36,7 @@ public final class CompanionTls {
     this.clientCa = builder.clientCa;
   }
 
-  /** Returns a builder without certificates. */
+  /** Returns a builder that has no certificates yet. */
   public static Builder builder() {
     return new Builder();
   }
@@ -64,7 +67,7 @@ public final class CompanionTls {
     return "CompanionTls[identity=" + shared + ", clientCa=" + clientCa + "]";
   }
 
-  /** Builds {@link CompanionTls}. */
+  /** A builder for {@link CompanionTls}. A builder is not thread-safe. */
   public static final class Builder {
     private @Nullable IdentityFiles shared;
     private @Nullable Path clientCa;
@@ -72,15 +75,19 @@ public final class CompanionTls {
     private Builder() {}
 
     /**
-     * Sets the certificate of all members that have none of their own. It must be valid for the
-     * addresses of all these members.
+     * Sets the server certificate and its private key for all members that do not have {@linkplain
+     * CompanionMemberOptions#identity their own certificate}. The certificate must be valid for the
+     * addresses of all those members.
      */
     public Builder identity(Path certificate, Path key) {
       this.shared = IdentityFiles.of(certificate, key);
       return this;
     }
 
-    /** Requires clients to present a certificate that one of these authorities has signed. */
+    /**
+     * Enables mutual TLS: clients must present a certificate that is signed by one of the
+     * certificate authorities in the given PEM file.
+     */
     public Builder clientCa(Path authorities) {
       this.clientCa = readable(authorities);
       return this;

@@ -4,22 +4,27 @@ import dev.rondo.etcd.companion.text.UnitText;
 import java.time.Duration;
 
 /**
- * The timeouts between members.
+ * The Raft election timeout and heartbeat interval of a cluster; see {@link
+ * CompanionClusterBuilder#timings}.
  *
- * @param electionTimeout the shortest time without a message from the leader after which a follower
- *     starts an election; typically it waits 1.5 times as long, and up to 2.5 times under load
- * @param heartbeat the interval at which an idle leader contacts its followers; at most half of
- *     {@code electionTimeout}
+ * @param electionTimeout the minimum time that a follower waits for a message from the leader
+ *     before the follower starts an election. A follower typically waits 1.5 times this long, and
+ *     up to 2.5 times under load.
+ * @param heartbeat the interval at which an idle leader sends heartbeats to its followers; at least
+ *     10 ms, and at most half of {@code electionTimeout}
  */
 public record Timings(Duration electionTimeout, Duration heartbeat) {
   private static final long LEAST_MILLIS = 10;
 
-  /** For busy machines, such as CI runners: 1 s and 100 ms. These are the defaults, as in etcd. */
+  /**
+   * An election timeout of 1 s and a heartbeat interval of 100 ms, which suit busy machines such as
+   * CI runners. These values are the default, as in etcd.
+   */
   public static final Timings CI = new Timings(Duration.ofSeconds(1), Duration.ofMillis(100));
 
   /**
-   * For idle machines: 200 ms and 40 ms. If the JVM pauses for that long, the leader may lose its
-   * leadership.
+   * An election timeout of 200 ms and a heartbeat interval of 40 ms, which suit idle machines. If
+   * the JVM pauses for as long as the election timeout, the leader may lose its leadership.
    */
   public static final Timings FAST = new Timings(Duration.ofMillis(200), Duration.ofMillis(40));
 

@@ -1,27 +1,42 @@
 package dev.rondo.etcd.companion.activity;
 
-/** What happened to a member. Later versions may add constants. */
+/**
+ * The type of a {@link ClusterEvent}, which says what happened to a member. Later versions may add
+ * constants.
+ */
 public enum ClusterEventType {
-  /** It started, for the first time or again. */
+  /** The member started or restarted. */
   STARTED,
-  /** It was killed, which also ends its pause and its leadership. */
+  /**
+   * The member was killed. If it was paused or was the leader, that state ends too, without a
+   * separate event.
+   */
   KILLED,
-  /** It was stopped or removed from the cluster, which also ends its pause and its leadership. */
+  /**
+   * The member was stopped, or was removed from the cluster. If it was paused or was the leader,
+   * that state ends too, without a separate event.
+   */
   STOPPED,
-  /** It was paused. */
+  /** The member was paused. */
   PAUSED,
-  /** It was resumed. */
+  /** The member was resumed after a pause. */
   RESUMED,
-  /** It was disconnected from the other members. */
+  /** The member was partitioned from the other members. */
   ISOLATED,
-  /** All its links were delayed through the console. */
+  /** A console action added a delay to all traffic between the member and the other members. */
   DELAYED,
-  /** Its isolation, its slowness and the faults of its links ended. */
+  /**
+   * The member was healed, which ends its isolation, the delay of its responses to clients, and the
+   * faults on its links to and from other members.
+   */
   HEALED,
-  /** It became the leader. */
+  /** The member became the leader. */
   ELECTED,
-  /** It noticed that it no longer leads, which may be after its successor was elected. */
+  /**
+   * The member noticed that it is no longer the leader. This can happen after a new leader has
+   * already been elected.
+   */
   DEPOSED,
-  /** It began to answer its clients late, or that delay changed. */
+  /** The member began to delay its responses to clients, or the length of that delay changed. */
   SLOWED
 }

@@ -1,8 +1,8 @@
 /**
- * What happens in a cluster, as data: the calls of its clients in a {@link
- * dev.rondo.etcd.companion.activity.CallRecording}, and its faults and elections as {@link
- * dev.rondo.etcd.companion.activity.ClusterEvent}s. All times are values of {@link
- * java.lang.System#nanoTime}.
+ * Records of what happens in a companion cluster, for tests to inspect. A {@link
+ * dev.rondo.etcd.companion.activity.CallRecording} collects the clients' calls, and {@link
+ * dev.rondo.etcd.companion.activity.ClusterEvent}s report faults and leader changes. All times are
+ * values of {@link java.lang.System#nanoTime}.
  */
 @NullMarked
 package dev.rondo.etcd.companion.activity;
