@@ -1,4 +1,7 @@
-/** Manages the members of the cluster, maintains each of them, and manages users. */
+/**
+ * Clients for administering an etcd cluster: membership changes, the maintenance of individual
+ * members, and users and roles.
+ */
 module dev.rondo.etcd.cluster {
   requires transitive dev.rondo.etcd.balancer;
   requires static transitive org.jspecify;

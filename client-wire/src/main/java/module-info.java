@@ -1,4 +1,7 @@
-/** etcd's wire contract, for Rondo's own modules only. */
+/**
+ * The protobuf messages and gRPC stubs that are generated from etcd's {@code .proto} files. This
+ * module is internal: it exports its package only to Rondo's own modules.
+ */
 module dev.rondo.etcd.wire {
   requires transitive com.google.common;
   requires transitive com.google.protobuf;

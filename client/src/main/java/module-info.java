@@ -1,4 +1,7 @@
-/** All clients for an etcd cluster, with one builder and one connection. */
+/**
+ * The main module of Rondo, a Java client for etcd v3. Start with {@link dev.rondo.etcd.Etcd},
+ * which provides all of Rondo's clients over one shared connection.
+ */
 module dev.rondo.etcd {
   requires transitive dev.rondo.etcd.cluster;
   requires transitive dev.rondo.etcd.coordination;

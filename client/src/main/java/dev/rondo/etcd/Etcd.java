@@ -14,7 +14,9 @@ import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 
 /**
- * All clients for one etcd cluster, which share one connection. Safe for use by many threads.
+ * The entry point to Rondo, a client for etcd v3. An {@code Etcd} owns the connection to one etcd
+ * cluster, and provides a client for each part of etcd's API. Thread-safe: create one instance per
+ * cluster, share it throughout your application, and close it on shutdown.
  *
  * <pre>{@code
  * try (Etcd etcd = Etcd.builder().endpoints("http://10.0.0.1:2379", "http://10.0.0.2:2379").build()) {
@@ -23,10 +25,15 @@ import java.time.Duration;
  * }
  * }</pre>
  *
- * <p>The clients need not be closed. They work until this object is closed.
+ * <p>Most applications need only {@link #kv()} for keys and watches, {@link #leases()} for keys
+ * that expire, and {@link #coordination()} for distributed locks and leader election. {@link
+ * #cluster()}, {@link #maintenance()} and {@link #auth()} are for administering the cluster. All of
+ * these clients share this object's connection. You do not close them individually; they work until
+ * you close the {@code Etcd}.
  *
- * <p>All threads of the client are daemon threads. Watches, leases and calls in flight do not keep
- * the JVM running, so a {@code main} method that only starts them has to wait.
+ * <p>All threads that Rondo starts are daemon threads, so watches, leases and asynchronous calls in
+ * flight do not keep the JVM running. If your {@code main} method only starts such background work,
+ * it has to block afterwards, or the JVM exits.
  */
 public final class Etcd implements AutoCloseable {
   private final Connection connection;
@@ -47,72 +54,92 @@ public final class Etcd implements AutoCloseable {
     this.coordination = CoordinationClient.over(connection);
   }
 
-  /** Returns a builder. Only the endpoints are required. */
+  /**
+   * Returns a builder for an {@code Etcd}. Only the endpoints are required; all other settings have
+   * defaults. The builder's {@code build()} method does not wait for etcd, because the client
+   * connects in the background.
+   */
   public static ConnectionBuilder<Etcd> builder() {
     return Connection.builder(Etcd::new);
   }
 
-  /** Returns the client that reads and writes keys. */
+  /** Returns the key-value client, which reads, writes and watches keys, and runs transactions. */
   public KvClient kv() {
     return kv;
   }
 
-  /** Returns the client that grants and renews leases. */
+  /** Returns the lease client, which grants, renews and revokes leases. */
   public LeaseClient leases() {
     return leases;
   }
 
   /**
-   * Returns clients for the keys that begin with {@code prefix}, encoded in UTF-8. End the prefix
-   * with a separator, such as {@code /}: the namespace {@code tenant-7} also reads and deletes the
-   * keys of {@code tenant-70}.
+   * Returns clients that see only the keys under {@code prefix}. These clients add the prefix to
+   * each key that you pass, and remove it from each key that they return.
+   *
+   * @param prefix the key prefix, which is encoded in UTF-8 and must not be empty. End it with a
+   *     separator such as {@code /}, because none is added: the namespace {@code tenant-7} would
+   *     also read and delete the keys of {@code tenant-70}.
    */
   public EtcdNamespace namespace(String prefix) {
     return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
-   * Returns clients for the keys that begin with {@code prefix}; see {@link
-   * KvClient#namespace(Bytes)}.
+   * Returns clients that see only the keys under a binary {@code prefix}. See {@link
+   * #namespace(String)} and {@link KvClient#namespace(Bytes)}.
    *
-   * @param prefix at least one byte; no separator is added, so the prefix should end with one
+   * @param prefix the key prefix, which must not be empty. End it with a separator, because none is
+   *     added.
    */
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(kv, leases, coordination).namespace(prefix);
   }
 
-  /** Returns the client for locks, elections, groups and counters. */
+  /**
+   * Returns the coordination client, which provides distributed locks, leader election, group
+   * membership and counters.
+   */
   public CoordinationClient coordination() {
     return coordination;
   }
 
-  /** Returns the client that lists and changes the members of the cluster. */
+  /**
+   * Returns the cluster client, which lists, adds, replaces and removes etcd members, and checks
+   * whether the cluster has a quorum.
+   */
   public ClusterClient cluster() {
     return cluster;
   }
 
-  /** Returns the client that maintains individual members: status, alarms, snapshots. */
+  /**
+   * Returns the maintenance client, which reads a member's status, handles alarms, defragments
+   * members and takes backups.
+   */
   public MaintenanceClient maintenance() {
     return maintenance;
   }
 
-  /** Returns the client that manages users, roles and permissions. */
+  /** Returns the client that manages etcd's users, roles and permissions. */
   public AuthClient auth() {
     return auth;
   }
 
   /**
-   * Returns the connection of all clients. It has the status of each endpoint, and its endpoints
-   * can be replaced at run time.
+   * Returns the connection that all clients of this object share. Use it to read the status of each
+   * endpoint, or to replace the endpoints at run time.
    */
   public Connection connection() {
     return connection;
   }
 
   /**
-   * Waits until at least one endpoint is connected; see {@link Connection#awaitReady}.
+   * Waits until at least one endpoint is connected. Calling this method is optional, because calls
+   * wait for a connection anyway, but it lets your application fail early if etcd is unreachable.
+   * See {@link Connection#awaitReady}.
    *
    * @param timeout the maximum time to wait
+   * @throws dev.rondo.etcd.api.EtcdException if no endpoint is connected when the timeout expires
    */
   public void awaitReady(Duration timeout) {
     requireNonNull(timeout, "timeout");
@@ -120,9 +147,12 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Closes the connection, as {@link Connection#close()} describes. Calls in flight fail. Leases
-   * and locks that are still open expire after their time to live, so close them first. Closing it
-   * again has no effect.
+   * Closes the connection to etcd, and with it all clients of this object. Calls that are still in
+   * flight fail; use {@link #close(Duration)} to let them finish. Calling this method again has no
+   * effect. See {@link Connection#close()} for details.
+   *
+   * <p>Close your leases and locks first. This method does not release them, so they would stay in
+   * etcd until their TTL (time to live) runs out.
    */
   @Override
   public void close() {
@@ -130,10 +160,12 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Refuses new calls and waits for calls in flight before it closes the connection.
+   * Closes the connection gracefully: rejects new calls, waits for the calls in flight to finish,
+   * and then closes the connection. Streams, such as those of watches, are cancelled immediately.
+   * See {@link Connection#close(Duration)}.
    *
-   * @param timeout the maximum time to wait; calls still in flight then fail
-   * @return whether all calls completed in time
+   * @param timeout the maximum time to wait. Calls that are still in flight after this time fail.
+   * @return whether all calls finished within the timeout
    */
   public boolean close(Duration timeout) {
     return connection.close(timeout);

@@ -8,17 +8,19 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
 
 /**
- * The clients of an {@link Etcd} that access keys, restricted to the keys with one prefix. Safe for
- * use by many threads.
+ * A view of an {@link Etcd} whose clients see only the keys under one prefix. These clients add the
+ * prefix to each key that you pass, and remove it from each key that they return. Get an instance
+ * from {@link Etcd#namespace(String)}. Immutable and thread-safe.
  *
  * <pre>{@code
  * EtcdNamespace tenant = etcd.namespace("tenant-7/");
  * tenant.kv().put("orders/17", "paid"); // tenant-7/orders/17
  * }</pre>
  *
- * <p>It need not be closed and works until the {@code Etcd} is closed. Leases and compaction are
- * not restricted to the prefix but affect the whole cluster: see {@link
- * LeaseClient#namespace(Bytes)} and {@link KvClient#namespace(Bytes)}.
+ * <p>You do not close a namespace; it works until you close the {@code Etcd}.
+ *
+ * <p>A namespace does not isolate leases or compaction, which always apply to the whole cluster.
+ * See {@link LeaseClient#namespace(Bytes)} and {@link KvClient#namespace(Bytes)}.
  */
 public final class EtcdNamespace {
   private final KvClient kv;
@@ -31,34 +33,43 @@ public final class EtcdNamespace {
     this.coordination = coordination;
   }
 
-  /** Returns the client that reads and writes keys. */
+  /** Returns the key-value client, which reads, writes and watches the keys in this namespace. */
   public KvClient kv() {
     return kv;
   }
 
-  /** Returns the client that grants and renews leases. */
+  /**
+   * Returns the lease client for this namespace. The leases themselves belong to the whole cluster;
+   * see {@link LeaseClient#namespace(Bytes)}.
+   */
   public LeaseClient leases() {
     return leases;
   }
 
-  /** Returns the client for locks, elections, groups and counters. */
+  /**
+   * Returns the coordination client, which keeps the keys of its distributed locks, leader
+   * elections, groups and counters in this namespace.
+   */
   public CoordinationClient coordination() {
     return coordination;
   }
 
   /**
-   * Returns the nested namespace with the additional {@code prefix}, encoded in UTF-8. End the
-   * prefix with a separator, such as {@code /}: the namespace {@code tenant-7} also reads and
-   * deletes the keys of {@code tenant-70}.
+   * Returns a nested namespace, whose prefix is this namespace's prefix followed by {@code prefix}.
+   *
+   * @param prefix the text to append, which is encoded in UTF-8 and must not be empty. End it with
+   *     a separator such as {@code /}, because none is added: the namespace {@code tenant-7} would
+   *     also read and delete the keys of {@code tenant-70}.
    */
   public EtcdNamespace namespace(String prefix) {
     return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
-   * Returns the nested namespace with the additional {@code prefix}.
+   * Returns a nested namespace, whose prefix is this namespace's prefix followed by {@code prefix}.
    *
-   * @param prefix at least one byte; no separator is added, so the prefix should end with one
+   * @param prefix the bytes to append, which must not be empty. End them with a separator, because
+   *     none is added.
    */
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(

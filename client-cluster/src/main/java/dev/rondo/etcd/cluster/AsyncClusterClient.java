@@ -26,12 +26,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Lists and changes the members of the cluster without blocking. Has the operations of {@link
- * ClusterClient}, but returns futures. Safe for use by many threads.
+ * The asynchronous form of {@link ClusterClient}: lists and changes the members of an etcd cluster,
+ * and returns futures instead of blocking. Get an instance from {@link ClusterClient#async()}.
+ * Immutable and thread-safe.
  *
- * <p>Arguments are checked before a method returns. If a call fails, its future completes with the
- * exception that the blocking method would throw. Futures complete on the executor of the
- * connection. Cancelling a future cancels the call.
+ * <p>An invalid argument makes the method itself throw. If a call fails, its future completes
+ * exceptionally with the exception that the blocking method would throw. Futures complete on
+ * {@linkplain dev.rondo.etcd.balancer.Connection#executor() the connection's executor}, unless the
+ * call settings specify another executor. Cancelling a future cancels the call.
  */
 public class AsyncClusterClient {
   private final Calls calls;
@@ -40,18 +42,26 @@ public class AsyncClusterClient {
     this.calls = calls;
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with modified call settings, such as a different timeout. This
+   * client is not changed.
+   *
+   * @param changes modifies a builder that starts with this client's current settings
+   */
   public AsyncClusterClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client that uses {@code settings} instead of all of its current call
+   * settings. This client is not changed.
+   */
   public AsyncClusterClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new AsyncClusterClient(calls.with(settings));
   }
 
-  /** See {@link ClusterClient#checkQuorum}. */
+  /** Checks whether the cluster has a quorum. See {@link ClusterClient#checkQuorum}. */
   public CompletableFuture<QuorumStatus> checkQuorum(Duration timeout) {
     CallSettings limited = calls.settings().with(call -> call.timeout(timeout));
     return calls
@@ -59,12 +69,12 @@ public class AsyncClusterClient {
         .observe(QuorumCheck.OPERATION, steps -> new QuorumCheck(steps).start());
   }
 
-  /** See {@link ClusterClient#list}. */
+  /** Lists the members with a linearizable read. See {@link ClusterClient#list}. */
   public CompletableFuture<List<Member>> list() {
     return list(Rpcs.Cluster.LIST, true);
   }
 
-  /** See {@link ClusterClient#listLocally}. */
+  /** Lists the members from one member's local data. See {@link ClusterClient#listLocally}. */
   public CompletableFuture<List<Member>> listLocally() {
     return list(Rpcs.Cluster.LOCAL_LIST, false);
   }
@@ -77,13 +87,13 @@ public class AsyncClusterClient {
         answer -> members(answer.getMembersList()));
   }
 
-  /** See {@link ClusterClient#add}. */
+  /** Adds a voting member. See {@link ClusterClient#add}. */
   public CompletableFuture<MemberAdded> add(URI... peerUrls) {
     requireNonNull(peerUrls, "peerUrls");
     return add(false, peerUrls);
   }
 
-  /** See {@link ClusterClient#addLearner}. */
+  /** Adds a learner (a non-voting member). See {@link ClusterClient#addLearner}. */
   public CompletableFuture<MemberAdded> addLearner(URI... peerUrls) {
     requireNonNull(peerUrls, "peerUrls");
     return add(true, peerUrls);
@@ -100,7 +110,7 @@ public class AsyncClusterClient {
         answer -> new MemberAdded(member(answer.getMember()), members(answer.getMembersList())));
   }
 
-  /** See {@link ClusterClient#promote}. */
+  /** Promotes a learner to a voting member. See {@link ClusterClient#promote}. */
   public CompletableFuture<List<Member>> promote(MemberId member) {
     checked(requireNonNull(member, "member"));
     return afterLookup(
@@ -113,7 +123,12 @@ public class AsyncClusterClient {
         (change, versions) -> new AsyncClusterClient(change).promote(member, versions));
   }
 
-  /** Promotes a learner in a cluster whose members are known to run these etcd versions. */
+  /**
+   * Promotes a learner without first asking for the etcd version, for callers that already know it.
+   *
+   * @param versions the etcd versions that the members run. They are used only to decide whether to
+   *     warn that an upgrade to 3.6 would lose the promotion.
+   */
   CompletableFuture<List<Member>> promote(MemberId member, List<String> versions) {
     return MemberChanges.call(
         calls,
@@ -125,7 +140,7 @@ public class AsyncClusterClient {
         });
   }
 
-  /** See {@link ClusterClient#update}. */
+  /** Replaces a member's peer URLs. See {@link ClusterClient#update}. */
   public CompletableFuture<List<Member>> update(MemberId member, URI... peerUrls) {
     requireNonNull(member, "member");
     requireNonNull(peerUrls, "peerUrls");
@@ -150,8 +165,12 @@ public class AsyncClusterClient {
   }
 
   /**
-   * Makes a change after a lookup that is only needed for a warning. The lookup gets a quarter of
-   * the time, and its result counts as empty if it fails.
+   * Runs {@code lookup}, and then passes its result to {@code change}, which makes the membership
+   * change. Both share the call's timeout.
+   *
+   * <p>The result of the lookup is needed only to decide whether to warn about an etcd bug, so the
+   * lookup must not prevent the change. It therefore gets only a quarter of the timeout, and if it
+   * fails, the change proceeds with an empty list.
    */
   private <T> CompletableFuture<List<Member>> afterLookup(
       String operation,
@@ -169,7 +188,7 @@ public class AsyncClusterClient {
         });
   }
 
-  /** See {@link ClusterClient#remove}. */
+  /** Removes a member permanently. See {@link ClusterClient#remove}. */
   public CompletableFuture<List<Member>> remove(MemberId member) {
     requireNonNull(member, "member");
     return MemberChanges.call(

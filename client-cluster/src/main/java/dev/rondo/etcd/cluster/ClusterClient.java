@@ -18,10 +18,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Lists and changes the members of the cluster. Safe for use by many threads.
+ * Lists, adds, promotes, replaces and removes the members (servers) of an etcd cluster, and checks
+ * whether the cluster has a quorum. Get an instance from {@code Etcd.cluster()} or {@link #over}.
+ * Immutable and thread-safe.
  *
- * <p>To add a member safely, add it as a learner. A learner does not count for the quorum until it
- * has caught up with the leader and is promoted:
+ * <p>A <em>quorum</em> is a majority of the voting members. etcd cannot commit writes without one.
+ * A <em>learner</em> is a member that replicates the data but does not vote, so it does not count
+ * towards the quorum. To grow a cluster safely, add the new member as a learner, start its server,
+ * and promote it to a voting member once it has caught up with the leader:
  *
  * <pre>{@code
  * ClusterClient cluster = ClusterClient.over(connection);
@@ -30,21 +34,30 @@ import java.util.function.Supplier;
  * cluster.promoteWhenInSync(added.member().id(), Duration.ofMinutes(10), System.out::println);
  * }</pre>
  *
- * <p>All methods except {@link #checkQuorum} throw an {@link EtcdException} if the call fails; each
- * method lists the codes that callers may want to handle. If a change may have been applied, the
- * exception is an {@link OutcomeUnknownException}: list the members to find out.
+ * <p>The methods block; {@link #async()} returns a client that does not. If a call fails, the
+ * method throws an {@link EtcdException}, except that {@link #checkQuorum} reports the failure in
+ * its result. Each method documents the {@linkplain EtcdException#code() error codes} that you may
+ * want to handle. If the client cannot tell whether etcd has applied a change, the exception is an
+ * {@link OutcomeUnknownException}. In that case, call {@link #list} to see whether the change took
+ * effect.
  */
 public class ClusterClient {
   private final Calls calls;
   private final Supplier<List<Endpoint>> endpoints;
   private final Supplier<Connection> connector;
-  private final AsyncClusterClient direct; // completes on I/O threads: only for Blocking.await
+
+  /**
+   * Implements the blocking methods. Its futures complete on I/O threads, so they may only be
+   * passed to {@link Blocking#await}, and must never reach the application.
+   */
+  private final AsyncClusterClient direct;
 
   /**
    * Creates a client.
    *
-   * @param endpoints returns the current endpoints of the connection
-   * @param connector opens another connection to the same endpoints
+   * @param endpoints returns the connection's current endpoints
+   * @param connector opens a separate connection to the same endpoints, for {@link #replace} and
+   *     {@link #promoteWhenInSync}
    */
   ClusterClient(Calls calls, Supplier<List<Endpoint>> endpoints, Supplier<Connection> connector) {
     this.calls = calls;
@@ -53,7 +66,10 @@ public class ClusterClient {
     this.direct = new AsyncClusterClient(calls);
   }
 
-  /** Returns a client that uses {@code connection}. The caller closes the connection. */
+  /**
+   * Returns a client that sends its calls over {@code connection}. The client does not own the
+   * connection, so you remain responsible for closing the connection.
+   */
   public static ClusterClient over(Connection connection) {
     return new ClusterClient(
         Calls.over(connection),
@@ -65,45 +81,60 @@ public class ClusterClient {
     return connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with modified call settings, such as a different timeout. This
+   * client is not changed.
+   *
+   * @param changes modifies a builder that starts with this client's current settings
+   */
   public ClusterClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client that uses {@code settings} instead of all of its current call
+   * settings. This client is not changed.
+   */
   public ClusterClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new ClusterClient(calls.with(settings), endpoints, connector);
   }
 
-  /** Returns a client with the same call settings that uses another connection. */
+  /**
+   * Returns a copy of this client that sends its calls over {@code other}, with the same call
+   * settings.
+   */
   ClusterClient on(Connection other) {
     return new ClusterClient(
         Calls.over(other).with(calls.settings()), () -> endpoints(other), connector);
   }
 
   /**
-   * Returns a client that does not block. It has the same operations, except for {@link
-   * #promoteWhenInSync} and {@link #replace}, which take minutes.
+   * Returns a client whose methods return futures instead of blocking. It has the same operations
+   * as this client, except for {@link #promoteWhenInSync} and {@link #replace}, which can take
+   * minutes and exist only in blocking form.
    */
   public AsyncClusterClient async() {
     return new AsyncClusterClient(calls.async());
   }
 
   /**
-   * Checks that this client reaches a leader that has a quorum, for a health check. An outage is a
-   * result, not an exception.
+   * Checks whether this client can reach an etcd leader that has a quorum. Use this method in your
+   * application's health check. It does not throw if etcd is unavailable; check {@link
+   * QuorumStatus#hasQuorum()} on the result instead.
    *
    * <p>The check is a linearizable read that returns no keys. If there is no response within 250
-   * ms, all endpoints are asked, so that a frozen or isolated follower does not fail the check. If
-   * the leader is lost, the check succeeds only if the election ends in time. A login that the
-   * check has to wait for goes to one member at a time.
+   * ms, the client sends the read to all endpoints, so that one frozen or partitioned follower does
+   * not fail the check. If the cluster has just lost its leader, the check succeeds only if a new
+   * leader is elected before the timeout. If the client has to authenticate first, it sends that
+   * login request to only one member at a time, so a faulty member can delay the check.
    *
-   * <p>The user needs no role or permission. But if etcd refuses the login or the token, the check
-   * fails with that reason.
+   * <p>The etcd user needs no role or permission for the check. However, if etcd rejects the user's
+   * password or token, the result reports no quorum, with that rejection as its {@linkplain
+   * QuorumStatus#failure() failure}.
    *
-   * @param timeout from one millisecond to 365 days, in place of the timeout of this client; it
-   *     includes the time to connect and to log in
+   * @param timeout the time limit for the whole check, including the time to connect and to
+   *     authenticate; from 1 ms to 365 days. It overrides this client's call timeout.
    * @throws EtcdException if the thread is interrupted
    */
   public QuorumStatus checkQuorum(Duration timeout) {
@@ -111,84 +142,105 @@ public class ClusterClient {
   }
 
   /**
-   * Lists the members. The read is linearizable: it sees all earlier changes.
+   * Lists the members of the cluster. The read is linearizable, so the list reflects all membership
+   * changes that completed before this call.
    *
-   * <p>Servers up to 3.4 do not support linearizable lists. They respond as for {@link
-   * #listLocally}, so the list may be slightly stale.
+   * <p>etcd 3.4 and older do not support a linearizable member list. On those versions, this method
+   * returns one member's local view, as {@link #listLocally} does, so the list may be slightly
+   * stale.
    */
   public List<Member> list() {
     return Blocking.await(direct.list());
   }
 
   /**
-   * Lists the members that the member receiving the request knows. This works without a leader, but
-   * the list may be stale.
+   * Lists the members of the cluster from the local data of whichever member receives the request.
+   * Unlike {@link #list}, this method works even if the cluster has no leader, but the list may be
+   * stale.
    */
   public List<Member> listLocally() {
     return Blocking.await(direct.listLocally());
   }
 
   /**
-   * Adds a voting member. The quorum size increases immediately, even before the new member has
-   * started, so prefer {@link #addLearner}.
+   * Adds a voting member to the cluster. Start the new member's server afterwards. Prefer {@link
+   * #addLearner}: a new voting member counts towards the quorum size immediately, even before its
+   * server has started, so a wrong URL can cost the cluster its quorum.
    *
-   * <p>Fails with {@code PEER_URL_EXIST} if another member has one of the URLs, and with {@code
-   * MEMBER_NOT_ENOUGH_STARTED} or {@code UNHEALTHY} if the cluster is not healthy enough for the
-   * change.
+   * <p>Fails with {@code PEER_URL_EXIST} if another member already has one of the URLs, and with
+   * {@code MEMBER_NOT_ENOUGH_STARTED} or {@code UNHEALTHY} if etcd finds that too few members are
+   * running or connected to make the change safely.
    *
-   * @param peerUrls at least one, of the form {@code http(s)://host:port}
-   * @throws IllegalArgumentException if a URL has another form
+   * @param peerUrls the URLs at which the other members will reach the new member; at least one,
+   *     each of the form {@code http(s)://host:port}
+   * @throws IllegalArgumentException if there is no URL, or if a URL does not have that form
    */
   public MemberAdded add(URI... peerUrls) {
     return Blocking.await(direct.add(peerUrls));
   }
 
   /**
-   * Adds a learner: a member that replicates the data but does not vote.
+   * Adds a learner, which is a member that replicates the data but does not vote. Start the
+   * learner's server afterwards, and then call {@link #promoteWhenInSync} to make it a voting
+   * member.
    *
-   * <p>Fails like {@link #add}, and with {@code TOO_MANY_LEARNERS} if the cluster has reached its
-   * maximum number of learners, which is one by default.
+   * <p>Fails with the same error codes as {@link #add}. Also fails with {@code TOO_MANY_LEARNERS}
+   * if the cluster already has its maximum number of learners, which is one by default.
    *
-   * @param peerUrls at least one, of the form {@code http(s)://host:port}
-   * @throws IllegalArgumentException if a URL has another form
+   * @param peerUrls the URLs at which the other members will reach the learner; at least one, each
+   *     of the form {@code http(s)://host:port}
+   * @throws IllegalArgumentException if there is no URL, or if a URL does not have that form
    */
   public MemberAdded addLearner(URI... peerUrls) {
     return Blocking.await(direct.addLearner(peerUrls));
   }
 
   /**
-   * Promotes a learner to a voting member. Returns the members after the change.
+   * Promotes a learner to a voting member, and returns the updated member list. This method does
+   * not wait for the learner to catch up with the leader; {@link #promoteWhenInSync} does.
    *
-   * <p>Fails with {@code LEARNER_NOT_READY} until the learner has caught up with the leader, with
-   * {@code MEMBER_NOT_LEARNER} if the member already votes, and with {@code MEMBER_NOT_FOUND}.
+   * <p>Fails with {@code LEARNER_NOT_READY} if the learner has not caught up yet, with {@code
+   * MEMBER_NOT_LEARNER} if the member is already a voting member, and with {@code MEMBER_NOT_FOUND}
+   * if the cluster has no member with this ID.
    *
-   * <p>On etcd 3.5.1 to 3.5.19, this method logs a warning, because a direct upgrade from those
-   * versions to 3.6 loses the promotion (etcd issue 19557).
+   * <p>On etcd 3.5.1 to 3.5.19, this method logs a warning, because the member would be listed as a
+   * learner again after a direct upgrade from those versions to 3.6 (etcd issue 19557).
    */
   public List<Member> promote(MemberId member) {
     return Blocking.await(direct.promote(member));
   }
 
-  /** Promotes a learner in a cluster whose members are known to run these etcd versions. */
+  /**
+   * Promotes a learner without first asking for the etcd version, for callers that already know it.
+   *
+   * @param versions the etcd versions that the members run. They are used only to decide whether to
+   *     warn that an upgrade to 3.6 would lose the promotion.
+   */
   List<Member> promote(MemberId member, List<String> versions) {
     return Blocking.await(direct.promote(member, versions));
   }
 
   /**
-   * Waits until a learner has caught up with the leader, and promotes it. Returns the member, also
-   * if it votes already.
+   * Waits until a learner has caught up with the leader, and then promotes it to a voting member.
    *
-   * <p>A learner that does not respond is not promoted, because the cluster could lose its quorum
-   * with it. The client finds it by the client URLs that it advertises.
+   * <p>The client promotes the learner only if the learner responds to a status request, because
+   * promoting a member that is down could cost the cluster its quorum. The client sends that
+   * request to the learner's {@linkplain Member#clientUrls() client URLs}, so the learner need not
+   * be one of your endpoints.
    *
-   * <p>If the member is listed as a voter already, the call waits until the member has started. On
-   * etcd versions where {@link #update} can hide a learner, the client may also transfer the
-   * leadership to the member, to prove that the member votes.
+   * <p>It is not an error if the member is already listed as a voting member. The call then waits
+   * until the member's server has started, and returns the member. However, some etcd versions can
+   * wrongly list a learner as a voting member (see {@link #update}). On those versions, the client
+   * may also transfer the leadership to the member as a test, because only a real voting member can
+   * become the leader.
    *
-   * @param timeout the maximum time to wait; then the call fails with the reason why the last
-   *     attempt was not possible, such as {@code LEARNER_NOT_READY}
-   * @param listener is called on this thread; what it throws ends the call
-   * @throws IllegalArgumentException if the cluster has no such member
+   * @param learner the ID of the member to promote
+   * @param timeout how long to keep retrying. Once this time has passed, the call fails with the
+   *     error of its last attempt, such as {@code LEARNER_NOT_READY}.
+   * @param listener receives progress events on the calling thread. If the listener throws, the
+   *     call stops and rethrows that exception.
+   * @return the promoted member
+   * @throws IllegalArgumentException if the cluster has no member with this ID
    */
   public Member promoteWhenInSync(
       MemberId learner, Duration timeout, Consumer<? super MembershipEvent> listener) {
@@ -201,8 +253,13 @@ public class ClusterClient {
   }
 
   /**
-   * Replaces a member by a new one without ever risking the quorum: adds a learner, waits until it
-   * has caught up, promotes it, and only then removes the old member. Returns the new member.
+   * Replaces a cluster member with a new one, without putting the quorum at risk. This method adds
+   * the new member as a learner, waits until the learner has caught up, promotes it, and only then
+   * removes the old member. If the old member is the leader, the client transfers the leadership to
+   * the new member before the removal.
+   *
+   * <p>You have to start the new etcd server yourself, when the listener receives {@link
+   * MemberAdded}:
    *
    * <pre>{@code
    * cluster.replace(old.id(), URI.create("http://10.0.0.4:2380"), Duration.ofMinutes(10), event -> {
@@ -212,33 +269,47 @@ public class ClusterClient {
    * });
    * }</pre>
    *
-   * <p>If this method is interrupted, even by a crash, another call with the same arguments resumes
-   * the replacement. For that reason, the old member may be gone already. If the new member has
-   * still not started after 5 s or half of the timeout, whichever is shorter, the resumed call
-   * repeats {@link MemberAdded}. The listener must then start the server unless it is running.
+   * <p><b>Protecting the quorum.</b> Before the client promotes or removes a member, it checks that
+   * enough voting members are responding to form a quorum after that step. If too few respond, or
+   * if etcd rejects a step for a temporary reason, the client retries the step until the timeout
+   * expires.
    *
-   * <p>The old member is removed only after the new member has confirmed that it votes. If the
-   * client cannot reach the new member, or if {@link #update} may have hidden a learner, the client
-   * transfers the leadership to the new member as proof.
+   * <p>The client also removes the old member only after the new member has confirmed that it
+   * votes. That confirmation is not enough, or not available, in two cases: if this client has
+   * never been able to reach the new member, and if etcd may be wrongly listing a learner as a
+   * voting member (see {@link #update}). In those cases, the client transfers the leadership to the
+   * new member as a test, because only a running voting member can become the leader.
    *
-   * <p>A step after which too few of the voting members would respond is not taken. Such a step,
-   * and one that the server refuses, is tried again until the timeout. Etcd 3.4, 3.5 up to 3.5.29
-   * and 3.6 up to 3.6.10 add no member while another one is down. If that is the old member, it is
-   * removed first. If the old member is the leader, the new one takes over the leadership.
+   * <p><b>If the old member is down.</b> etcd 3.4, 3.5 up to 3.5.29, and 3.6 up to 3.6.10 do not
+   * allow a member to be added while another member is down. On those versions, the client removes
+   * the old member first if that member is down.
    *
-   * <p>The new member copies the leader's data. So if the old member is the leader during a {@code
-   * CORRUPT} alarm, the client first moves the leadership to a voter without an alarm. If all other
-   * voters have an alarm, the call fails with {@code CORRUPT} before it changes anything. If the
-   * old member is the only voter, the client logs a warning and continues.
+   * <p><b>Resuming.</b> If the call fails or your application crashes, call this method again with
+   * the same arguments to continue the replacement. Because an earlier call may already have
+   * removed the old member, it is not an error if {@code old} is not in the cluster. If the new
+   * member has been added but has not started, the resumed call waits for 5 s or half of the
+   * timeout, whichever is shorter, and then sends {@link MemberAdded} again. The listener must then
+   * start the server, unless the server is already running.
    *
-   * @param old the member to remove
-   * @param peerUrl the URL of the new member, of the form {@code http(s)://host:port}
-   * @param timeout the maximum time to wait; then the call fails with the reason why the last
-   *     attempt was not possible
-   * @param listener is called on this thread; what it throws ends the call
-   * @throws IllegalArgumentException if the URL has another form or belongs to the old member. Also
-   *     if it belongs to another voter and the number of voters is odd, unless this connection has
-   *     begun the replacement. An even number of voters counts as an interrupted replacement.
+   * <p><b>During a {@code CORRUPT} alarm.</b> A new member copies its data from the leader. So if
+   * the old member is the leader while any member has a {@code CORRUPT} alarm, the client first
+   * moves the leadership to a voting member that has no alarm. If all other voting members have an
+   * alarm, the call fails with {@code CORRUPT} before it changes anything. If the old member is the
+   * only voting member, the client logs a warning and continues.
+   *
+   * @param old the ID of the member to remove
+   * @param peerUrl the URL at which the other members will reach the new member, of the form {@code
+   *     http(s)://host:port}
+   * @param timeout how long to keep retrying, for all steps together. Once this time has passed,
+   *     the call fails with the error of its last attempt.
+   * @param listener receives progress events on the calling thread. If the listener throws, the
+   *     call stops and rethrows that exception.
+   * @return the new member
+   * @throws IllegalArgumentException if {@code peerUrl} is malformed or belongs to the old member.
+   *     Also thrown if {@code peerUrl} belongs to another voting member and the cluster has an odd
+   *     number of voting members, because the URL is then probably a mistake. With an even number,
+   *     the client assumes that an interrupted replacement has promoted that member, and continues.
+   *     It also continues if this replacement was begun over the same {@link Connection}.
    */
   public Member replace(
       MemberId old, URI peerUrl, Duration timeout, Consumer<? super MembershipEvent> listener) {
@@ -252,30 +323,31 @@ public class ClusterClient {
   }
 
   /**
-   * Replaces the peer URLs of a member. Returns the members after the change.
+   * Replaces a member's peer URLs, at which the other members reach it, and returns the updated
+   * member list.
    *
-   * <p>Fails with {@code MEMBER_NOT_FOUND}, and with {@code PEER_URL_EXIST} if another member has
-   * one of the URLs.
+   * <p>Fails with {@code MEMBER_NOT_FOUND} if the cluster has no member with this ID, and with
+   * {@code PEER_URL_EXIST} if another member already has one of the URLs.
    *
-   * <p>Do not update a learner on etcd 3.4, or before 3.5.31 and 3.6.12. These versions then list
-   * the learner as a voter, although it does not vote and can no longer be promoted (etcd issue
-   * 21694). This method logs a warning if that happens. Remove the learner and add it again
-   * instead.
+   * <p>Do not update a learner on etcd 3.4, on 3.5 before 3.5.31, or on 3.6 before 3.6.12. After
+   * the update, those versions list the learner as a voting member, although it does not vote and
+   * can no longer be promoted (etcd issue 21694). This method logs a warning if that happens. To
+   * change a learner's URLs on those versions, remove the learner and add it again.
    *
-   * @param peerUrls at least one, of the form {@code http(s)://host:port}
-   * @throws IllegalArgumentException if a URL has another form
+   * @param peerUrls the new URLs; at least one, each of the form {@code http(s)://host:port}
+   * @throws IllegalArgumentException if there is no URL, or if a URL does not have that form
    */
   public List<Member> update(MemberId member, URI... peerUrls) {
     return Blocking.await(direct.update(member, peerUrls));
   }
 
   /**
-   * Removes a member permanently. Its server stops when it learns of the removal. Returns the
-   * members after the change.
+   * Permanently removes a member from the cluster, and returns the updated member list. The
+   * member's etcd server shuts down when it learns of the removal.
    *
-   * <p>Fails with {@code MEMBER_NOT_FOUND}, also if the member was removed earlier, and with {@code
-   * MEMBER_NOT_ENOUGH_STARTED} or {@code UNHEALTHY} if the remaining members would not have a
-   * quorum.
+   * <p>Fails with {@code MEMBER_NOT_FOUND} if the cluster has no member with this ID, which
+   * includes a member that has already been removed. Fails with {@code MEMBER_NOT_ENOUGH_STARTED}
+   * or {@code UNHEALTHY} if the remaining members would not have a quorum.
    */
   public List<Member> remove(MemberId member) {
     return Blocking.await(direct.remove(member));

@@ -14,7 +14,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a replacement from copying damaged data. A new member gets its data from the leader. */
+/**
+ * Prevents {@link ClusterClient#replace} from copying corrupt data to the new member. A new member
+ * gets its data from the leader. So if the member being replaced is the leader during a {@code
+ * CORRUPT} alarm, this class moves the leadership to another member before the new member starts.
+ */
 final class CorruptLeader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
@@ -22,12 +26,12 @@ final class CorruptLeader implements AutoCloseable {
   private final MemberConnection connection;
 
   /**
-   * Creates a check.
+   * Creates the check for one membership change.
    *
-   * @param client the calls of the client's own connection
-   * @param connection is used by this check only. The later steps open their connection after
-   *     {@link MemberAdded}, because the listener may change the client's endpoints or
-   *     certificates.
+   * @param client sends calls over the application's own connection
+   * @param connection a connection for this check alone. The later steps of the replacement do not
+   *     share it, but open their own connection after the {@link MemberAdded} event, because the
+   *     listener may change the client's endpoints or certificates when it handles that event.
    */
   CorruptLeader(Calls client, MemberConnection connection) {
     this.client = client;
@@ -35,23 +39,29 @@ final class CorruptLeader implements AutoCloseable {
   }
 
   /**
-   * Moves the leadership away from the member that is being replaced, if etcd has raised a {@code
-   * CORRUPT} alarm. The alarm need not name that member, because a corrupt leader accuses others.
-   * Fails if the leader is unknown, or if the cluster has other voters but none can safely take
-   * over.
+   * Moves the leadership to another voter if {@code leaving}, the member being replaced, is the
+   * leader and etcd has raised a {@code CORRUPT} alarm for any member. An alarm for another member
+   * counts too: the leader compares each member's data with its own, so a corrupt leader raises
+   * alarms for healthy members.
+   *
+   * @throws EtcdException if there may be an alarm and the leader is unknown, or if the leadership
+   *     has to move but each of the other voters has an alarm or does not respond. If there is no
+   *     other voter at all, this method only logs a warning.
    */
   void deposeIfLeaving(Member leaving, List<Member> members) {
     if (mayHaveAlarm()) {
       checkAndDepose(leaving, members);
-      // A failed check keeps its connection, so that a slow login can finish before the retry.
+      // Deliberately not in a finally block: if the check throws, the connection stays open, so
+      // that a slow login can finish before the check is retried.
       connection.close();
     }
   }
 
   /**
-   * Asks one member over the client's own connection, so that a cluster without an alarm needs no
-   * further connection. The known alarms are not enough, because a new or idle client may not have
-   * seen an alarm yet.
+   * Returns whether the cluster may have a {@code CORRUPT} alarm. This quick check asks one member
+   * over the application's own connection, so that no separate connection is opened in the usual
+   * case of no alarm. The alarms that the connection already knows are not enough to rule an alarm
+   * out, because a new or idle client may not have seen the alarm yet.
    */
   private boolean mayHaveAlarm() {
     if (hasCorruptAlarm(client.knownAlarms())) {
@@ -71,8 +81,9 @@ final class CorruptLeader implements AutoCloseable {
       if (category == Code.Category.RETRY_LATER || category == Code.Category.CANCELLED) {
         throw e;
       }
-      // Either a proxy hides the status, or the user lacks the role root. In the second case,
-      // adding the member fails too, with an error that names the role.
+      // The status is unavailable, either because a proxy does not pass it on or because the user
+      // lacks the root role. Continue without the check. If the role is missing, adding the member
+      // fails anyway, with an error that mentions the role.
       log.debug("cannot check for a CORRUPT alarm before the replacement", e);
       return false;
     }

@@ -7,32 +7,46 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Recognizes two etcd bugs that affect learners, and warns of them. */
+/**
+ * Detects two etcd bugs that affect learners, and logs warnings about them.
+ *
+ * <ul>
+ *   <li>etcd issue 21694: after a learner's peer URLs have been updated, etcd lists the learner as
+ *       a voter, although it does not vote. This package calls such a member a <em>hidden
+ *       learner</em>.
+ *   <li>etcd issue 19557: a promotion that was made on some 3.5 releases is lost in the upgrade to
+ *       3.6.
+ * </ul>
+ */
 final class LearnerBugs {
   private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
   /**
-   * The versions that list a learner as a voter after an update, although Raft still treats it as a
-   * learner (etcd issue 21694): all of 3.4, and the releases before 3.5.31 and 3.6.12.
+   * Matches the etcd versions that list a learner as a voter once its peer URLs have been updated,
+   * although Raft still treats it as a learner (etcd issue 21694): all of 3.4, 3.5 before 3.5.31,
+   * and 3.6 before 3.6.12.
    */
   private static final Pattern UPDATE_HIDES_LEARNER =
       Pattern.compile("3\\.(4\\.\\d+|5\\.([12]?\\d|30)|6\\.(\\d|1[01]))(\\D.*)?");
 
   /**
-   * The versions that do not write a promotion to the store from which 3.6 reads the members (etcd
-   * issue 19557): 3.5.1 to 3.5.19.
+   * Matches etcd 3.5.1 to 3.5.19. These versions record a promotion only in the old v2 store,
+   * whereas etcd 3.6 reads the members from the v3 store (etcd issue 19557).
    */
   private static final Pattern UPGRADE_LOSES_PROMOTION =
       Pattern.compile("3\\.5\\.([1-9]|1\\d)(\\D.*)?");
 
   private LearnerBugs() {}
 
-  /** Returns whether members of these versions may list a learner as a voter. */
+  /** Returns whether any of these etcd versions can wrongly list a learner as a voter. */
   static boolean mayHideLearner(Collection<String> versions) {
     return versions.stream().anyMatch(UPDATE_HIDES_LEARNER.asMatchPredicate());
   }
 
-  /** Warns if an update has turned a learner into a member that is listed as a voter. */
+  /**
+   * Logs a warning if the member {@code updated} was listed as a learner before the update of its
+   * peer URLs, and is listed as a voter afterwards.
+   */
   static void warnIfHidden(MemberId updated, List<Member> before, List<Member> after) {
     if (before.stream().anyMatch(member -> member.id().equals(updated) && member.isLearner())
         && after.stream().anyMatch(member -> member.id().equals(updated) && !member.isLearner())) {
@@ -44,7 +58,10 @@ final class LearnerBugs {
     }
   }
 
-  /** Warns that the client could not check whether a member that is listed as a voter votes. */
+  /**
+   * Logs a warning that the client could not verify that {@code member} really votes, although etcd
+   * lists it as a voter.
+   */
   static void warnOfUnconfirmedVote(Member member) {
     log.warn(
         "cannot confirm that {} votes, because that member or the leader does not respond. If the"
@@ -53,7 +70,10 @@ final class LearnerBugs {
         member.name());
   }
 
-  /** Warns if a member of one of these versions will forget the promotion in an upgrade to 3.6. */
+  /**
+   * Logs a warning if any of these etcd versions would lose the promotion in a direct upgrade to
+   * 3.6.
+   */
   static void warnIfUpgradeLosesPromotion(MemberId promoted, Collection<String> versions) {
     versions.stream()
         .filter(UPGRADE_LOSES_PROMOTION.asMatchPredicate())

@@ -19,25 +19,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A separate connection for one {@link MembershipChange}. It has the client's endpoints and the
- * URLs that the members advertise, so it also reaches members that the application does not use.
+ * A separate connection through which a {@link MembershipChange} talks to individual members. Its
+ * endpoints are the application's endpoints plus the client URLs that the members advertise, so it
+ * also reaches members that the application does not use, such as a new learner. Not thread-safe.
  *
- * <p>The advertised URLs may lead to another cluster from here, and would then outvote the client's
- * endpoints. So they are added only after the connection has chosen its cluster.
+ * <p>From where this client runs, the advertised URLs may lead to a different etcd cluster. If the
+ * connection started with those URLs, they could outnumber the application's endpoints, and the
+ * connection would adopt the wrong cluster ID. So the advertised URLs are added only after the
+ * connection has learnt its cluster ID from the application's endpoints.
  */
 final class MemberConnection implements AutoCloseable {
-  /** After this time without a response, a member counts as down. */
+  /**
+   * How long to wait for a member's status before the member counts as down. Also limits the wait
+   * for a new connection to become ready.
+   */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Supplier<Connection> connector;
   private final MembershipHistory history;
-  private @Nullable Connection connection; // null until the first member list is known
+  private @Nullable Connection connection; // null until first used, and after close()
   private boolean hasChosenCluster;
 
   /**
-   * Creates an object that connects on first use.
+   * Creates an instance. The connection is opened on first use.
    *
-   * @param connector opens another connection to the endpoints of the client
+   * @param connector opens a separate connection to the application's endpoints
    * @param history records which members have responded
    */
   MemberConnection(Supplier<Connection> connector, MembershipHistory history) {
@@ -45,7 +51,10 @@ final class MemberConnection implements AutoCloseable {
     this.connector = connector;
   }
 
-  /** Opens a connection to the endpoints of the client, except those of another cluster. */
+  /**
+   * Opens a separate connection with the settings and endpoints of {@code client}. Endpoints that
+   * are known to lead to a different cluster are left out, unless that would leave none.
+   */
   static Connection openBeside(Connection client) {
     List<EndpointStatus> all = client.endpoints();
     List<EndpointStatus> own = all.stream().filter(each -> !isOfAnotherCluster(each)).toList();
@@ -57,7 +66,10 @@ final class MemberConnection implements AutoCloseable {
     return status.lastFailure().filter(why -> why.code() == Code.CLUSTER_ID_MISMATCH).isPresent();
   }
 
-  /** Adds the URLs that these members advertise, and returns the connection. */
+  /**
+   * Returns the connection, after opening it if necessary and adding the client URLs of {@code
+   * members} to its endpoints. URLs whose scheme differs from the connection's scheme are skipped.
+   */
   Connection including(List<Member> members) {
     if (connection == null) {
       connection = connector.get();
@@ -78,12 +90,16 @@ final class MemberConnection implements AutoCloseable {
     return connection;
   }
 
-  /** Requests the status at every endpoint, and keeps the responses of these members. */
+  /**
+   * Requests the status from all endpoints in parallel, and waits for the results. Failed requests
+   * are ignored, as are responses from servers that are not among {@code members}.
+   */
   MemberStatuses statuses(List<Member> members) {
     Connection all = including(members);
     AsyncMaintenanceClient maintenance =
         MaintenanceClient.over(all)
-            // This thread may be the only one of the application's executor.
+            // Do not complete the futures on the application's executor. The current thread blocks
+            // on them below, and may be that executor's only thread.
             .with(call -> call.timeout(RESPONSE_TIMEOUT).executor(Runnable::run))
             .async();
     List<CompletableFuture<Optional<MemberStatus>>> responses =
@@ -101,7 +117,8 @@ final class MemberConnection implements AutoCloseable {
   }
 
   /**
-   * Closes the connection. A later use opens a new one, with the client's settings at that time.
+   * Closes the connection. This object remains usable: the next use opens a new connection, with
+   * the endpoints and settings that the application's connection has at that time.
    */
   @Override
   public void close() {

@@ -13,17 +13,22 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A member list, with the status of each member that has responded.
+ * The member list, together with the status of each member that has responded to a status request.
+ * A {@link MembershipChange} uses this view of the cluster to decide whether its next step is safe.
  *
- * @param responses has no entry for a member that is down, or that this client cannot reach
+ * @param responses the statuses by member ID; has no entry for a member that is down or that this
+ *     client cannot reach
  */
 record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> responses) {
-  /** Returns the status that the member itself has reported. */
+  /** Returns the status that {@code member} has reported, or empty if it has not responded. */
   Optional<MemberStatus> of(Member member) {
     return Optional.ofNullable(responses.get(member.id()));
   }
 
-  /** Returns the leader in the latest term that a member has reported. */
+  /**
+   * Returns the leader according to the responses with the highest Raft term, or {@link
+   * MemberId#NONE} if none of those responses reports a leader.
+   */
   MemberId leader() {
     return responses.values().stream()
         .max(
@@ -37,12 +42,15 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
     return responses.containsKey(leader());
   }
 
-  /** Returns the last log entry that any member knows to be committed. */
+  /** Returns the highest committed Raft log index that any member has reported. */
   long committedIndex() {
     return responses.values().stream().mapToLong(MemberStatus::raftIndex).max().orElse(0);
   }
 
-  /** Drops the responses of members without a leader, which may be partitioned from the cluster. */
+  /**
+   * Returns a copy without the responses of members that have no leader. Those members may be
+   * partitioned from the cluster, so their status may be stale.
+   */
   MemberStatuses withLeader() {
     Map<MemberId, MemberStatus> led = new HashMap<>(responses);
     led.values().removeIf(status -> status.leader().isNone());
@@ -63,7 +71,13 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
     return responses.values().stream().map(MemberStatus::version).sorted().toList();
   }
 
-  /** Fails if too few of the members that will vote after a change have responded. */
+  /**
+   * Checks that the cluster would still have a quorum after a membership change.
+   *
+   * @param willVote selects the members that will be voters after the change
+   * @throws dev.rondo.etcd.api.EtcdException with {@code UNHEALTHY} unless a majority of those
+   *     members have responded
+   */
   void requireQuorum(String operation, Predicate<Member> willVote) {
     List<Member> voters = members.stream().filter(willVote).toList();
     List<Member> silent = voters.stream().filter(voter -> of(voter).isEmpty()).toList();

@@ -22,21 +22,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members in steps, each of which leaves a quorum of members that respond.
+ * Runs one call of {@link ClusterClient#replace} or {@link ClusterClient#promoteWhenInSync} on the
+ * calling thread. The change consists of steps (add, promote, remove), and a member is promoted or
+ * removed only if enough voters respond to form a quorum afterwards.
  *
- * <p>Each step follows from the current member list. So another call can continue after a crash,
- * and two concurrent calls do no harm.
+ * <p>The next step is always derived from the current member list, not from stored progress.
+ * Another call can therefore resume the change after a crash, and two concurrent calls do no harm.
  */
 final class MembershipChange implements AutoCloseable {
   private static final String PROMOTE = "member promote";
   private static final String REMOVE = "member remove";
   static final String REPLACE = "member replace";
 
+  /** The delay before a step is retried, or before the member list is read again. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /**
-   * How long a resumed replacement waits for the new server before it repeats {@link MemberAdded}.
-   * The server may be starting already, and the listener would then start it twice.
+   * How long a resumed replacement waits for the new server to start before it sends {@link
+   * MemberAdded} to the listener again. The interrupted call may already have launched that server,
+   * and without this wait the listener would launch it a second time.
    */
   private static final Duration START_WAIT = Duration.ofSeconds(5);
 
@@ -54,8 +58,8 @@ final class MembershipChange implements AutoCloseable {
   /**
    * Creates a change.
    *
-   * @param calls the calls of {@code cluster}
-   * @param connector opens another connection to the endpoints of the client
+   * @param calls the {@code Calls} that {@code cluster} uses
+   * @param connector opens a separate connection to the application's endpoints
    */
   MembershipChange(
       ClusterClient cluster,
@@ -93,7 +97,8 @@ final class MembershipChange implements AutoCloseable {
   }
 
   /**
-   * Lists the members again if one is missing: etcd 3.4 may not list it yet if it was just added.
+   * Lists the members. If the member {@code id} is missing, waits briefly and lists them once more,
+   * because etcd 3.4 may not yet list a member that has just been added.
    */
   private List<Member> membersWith(MemberId id) {
     List<Member> members = members();
@@ -115,9 +120,11 @@ final class MembershipChange implements AutoCloseable {
   }
 
   /**
-   * Takes the next step. Returns the new member if there is none left.
+   * Performs the next step of a replacement. Returns the new member if the replacement is complete,
+   * and otherwise empty.
    *
-   * @param isStartOverdue whether a server that was started before this call should run by now
+   * @param isStartOverdue whether this call has waited long enough that a server launched by an
+   *     earlier, interrupted call should have started by now
    */
   private Optional<Member> replaceStep(MemberId old, URI peerUrl, boolean isStartOverdue) {
     List<Member> members = members();
@@ -135,7 +142,9 @@ final class MembershipChange implements AutoCloseable {
       return Optional.empty();
     }
     if (!joining.isStarted() && isStartOverdue && !steps.isReported(StepKind.ADD)) {
-      if (joining.isLearner()) { // a voter must start even without a leader, to restore the quorum
+      // The corruption check needs a leader, so skip it if the new member is already a voter: the
+      // cluster may have no quorum, and so no leader, until that member has started.
+      if (joining.isLearner()) {
         leaving.ifPresent(member -> corruptLeader.deposeIfLeaving(member, members));
       }
       steps.reportOnce(StepKind.ADD, new MemberAdded(joining, members));
@@ -152,10 +161,15 @@ final class MembershipChange implements AutoCloseable {
   }
 
   /**
-   * Rejects the peer URL of a member that was in the cluster before the replacement.
+   * Throws an {@link IllegalArgumentException} if {@code peerUrl} seems to belong to a member that
+   * was in the cluster before the replacement began, which means that the caller has passed the
+   * wrong URL.
    *
-   * <p>The member list does not show whether a voter was promoted by an interrupted call. So the
-   * number of voters decides: a removal lowers the fault tolerance only if that number is odd.
+   * <p>If {@code joining}, the member with that URL, is a voter, it may also have been promoted by
+   * an interrupted call, and the member list does not show which is the case. So unless this
+   * connection has begun the replacement, the number of voters decides. With an odd number,
+   * removing the old member would lower the fault tolerance, so the URL is rejected. With an even
+   * number, the removal does not lower it, so the replacement continues.
    */
   private void checkIsNew(Member joining, Member leaving, URI peerUrl, List<Member> members) {
     if (joining.equals(leaving)) {
@@ -192,8 +206,9 @@ final class MembershipChange implements AutoCloseable {
   }
 
   /**
-   * Adds a learner. Many versions of etcd add no member while a voter is down. If that is the one
-   * to be replaced, it is removed first.
+   * Adds the new member as a learner. Many etcd versions reject this with {@code UNHEALTHY} while a
+   * voter is down. If that happens and the member being replaced does not respond, this method
+   * removes that member instead, so that the next step can add the learner.
    */
   private void add(URI peerUrl, Optional<Member> leaving, List<Member> members) {
     try {
@@ -214,7 +229,11 @@ final class MembershipChange implements AutoCloseable {
     }
   }
 
-  /** Returns the members after the change. etcd does not say which learner is in the way. */
+  /**
+   * Adds a learner, and returns the updated member list. If etcd rejects the request with {@code
+   * TOO_MANY_LEARNERS}, this method puts the existing learners into the error message, because
+   * etcd's error does not identify them.
+   */
   private List<Member> addLearner(URI peerUrl, List<Member> members) {
     try {
       return cluster.addLearner(peerUrl).members();
@@ -232,7 +251,11 @@ final class MembershipChange implements AutoCloseable {
     }
   }
 
-  /** Promotes a learner. The server refuses that until the learner has caught up. */
+  /**
+   * Tries to promote a learner, provided that it responds and the cluster would keep its quorum.
+   * etcd rejects the promotion until the learner has caught up, and {@link #repeat} then tries
+   * again.
+   */
   private void promote(Member learner, List<Member> members) {
     MemberStatuses statuses = connection.statuses(members);
     MemberStatus own =
@@ -254,8 +277,9 @@ final class MembershipChange implements AutoCloseable {
   }
 
   /**
-   * Removes a member once its successor has proved that it votes. If the member is the leader, the
-   * successor takes over first, so that the cluster need not wait for an election.
+   * Removes the old member, {@code leaving}, after checking that the new member, {@code successor},
+   * really votes. If the old member is the leader, this method first transfers the leadership to
+   * the new member, so that the cluster does not have to wait for an election.
    */
   private void handOver(Member leaving, Member successor, List<Member> members) {
     MemberStatuses statuses = connection.statuses(members);
@@ -272,7 +296,8 @@ final class MembershipChange implements AutoCloseable {
   }
 
   private void remove(Member leaving, List<Member> members) {
-    // The client may have no other endpoint than the member that is removed.
+    // The member being removed may be the application's only endpoint. So send the removal and all
+    // later calls over the separate connection, which also reaches the other members.
     cluster = cluster.on(connection.including(members));
     steps.take(
         StepKind.REMOVE,
@@ -287,7 +312,11 @@ final class MembershipChange implements AutoCloseable {
     return !member.isLearner();
   }
 
-  /** Repeats a step until it returns a result, or fails for a reason that will not pass. */
+  /**
+   * Calls {@code step} until it returns a result. A temporary failure is reported to the listener
+   * and retried after a delay. Any other failure is rethrown, and so is a temporary failure once
+   * {@code timeout} has passed.
+   */
   private Member repeat(String operation, Duration timeout, Supplier<Optional<Member>> step) {
     long start = scheduler.nanoTime();
     while (true) {
@@ -308,17 +337,25 @@ final class MembershipChange implements AutoCloseable {
     }
   }
 
-  /** Returns whether another attempt, after another look at the member list, may succeed. */
+  /**
+   * Returns whether {@code failure} may be temporary, so that it is worth reading the member list
+   * again and retrying.
+   */
   private static boolean mayPass(EtcdException failure) {
     return switch (failure.code().category()) {
       case RETRY_LATER -> true;
-      case CONFLICT -> failure.code() != Code.TOO_MANY_LEARNERS; // else somebody was faster
+      // Other conflicts mean that a concurrent call has already changed the member list.
+      case CONFLICT -> failure.code() != Code.TOO_MANY_LEARNERS;
       case CANCELLED -> false;
       default -> failure.outcome() == WriteOutcome.UNKNOWN;
     };
   }
 
-  /** Notifies the listener, which may use etcd as well. Its exceptions end the change. */
+  /**
+   * Passes an event to the listener. Any exception from the listener must abort the change. The
+   * listener may call etcd itself, so an {@link EtcdException} that it throws is remembered, to
+   * keep it from being mistaken for a failed step and retried.
+   */
   private void notify(MembershipEvent event) {
     try {
       listener.accept(event);
@@ -328,6 +365,7 @@ final class MembershipChange implements AutoCloseable {
     }
   }
 
+  /** Tells the listener why a step is delayed, unless the reason is the same as last time. */
   private void report(EtcdException delay) {
     if (!lastDelay.equals(delay.toString())) {
       lastDelay = delay.toString();

@@ -7,8 +7,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The facts about membership changes that one connection has seen and that the member list does not
- * show. Thread-safe.
+ * Remembers facts about membership changes that etcd's member list does not show: which
+ * replacements this client has begun, which members it has reached, and which members are known to
+ * vote. All calls over one connection share an instance, so a resumed call can use what an earlier
+ * call has learnt. Thread-safe.
  */
 final class MembershipHistory {
   private record Replacement(MemberId old, URI peerUrl) {}
@@ -19,12 +21,15 @@ final class MembershipHistory {
 
   private MembershipHistory() {}
 
-  /** Returns the history of the connection behind {@code calls}. */
+  /** Returns the instance that belongs to the connection of {@code calls}. */
   static MembershipHistory of(Calls calls) {
     return calls.shared(MembershipHistory.class, MembershipHistory::new);
   }
 
-  /** Records that a replacement has found no voter at {@code peerUrl}. */
+  /**
+   * Records that this client has begun to replace {@code old} at a time when no voter had the URL
+   * {@code peerUrl}. A voter that has this URL later must therefore be the new member.
+   */
   void addReplacement(MemberId old, URI peerUrl) {
     begun.add(new Replacement(old, peerUrl));
   }
@@ -42,7 +47,10 @@ final class MembershipHistory {
     return reached.contains(member);
   }
 
-  /** Records that etcd has accepted the member's promotion, or that the member was the leader. */
+  /**
+   * Records that the member certainly votes, because etcd has accepted its promotion, it has been
+   * the leader, or it has otherwise passed the {@link VoteCheck}.
+   */
   void addProvenVoter(MemberId member) {
     provenVoters.add(member);
   }

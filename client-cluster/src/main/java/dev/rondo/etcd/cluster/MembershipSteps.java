@@ -12,8 +12,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reports the steps of one {@link MembershipChange}, including those whose response was lost. That
- * is common: a member that removes itself may stop before it responds.
+ * Reports each completed step of one {@link MembershipChange} to the listener, at most once.
+ *
+ * <p>A step is reported as soon as a member list shows its effect, so the listener also learns of
+ * steps whose response was lost. Lost responses are common, because a member that handles its own
+ * removal may shut down before it responds.
  */
 final class MembershipSteps {
   /** The steps, in their usual order. */
@@ -33,10 +36,13 @@ final class MembershipSteps {
   }
 
   /**
-   * Takes a step.
+   * Performs a step and reports it. If the outcome of the request is unknown, this method rethrows
+   * the exception, and a later {@link #confirm} reports the step if it turns out to have been
+   * applied.
    *
-   * @param call returns the members after the step
-   * @param event returns the event if a member list shows the step
+   * @param call sends the request, and returns the updated member list
+   * @param event given a member list, returns the event to report if the list shows the step's
+   *     effect, and otherwise empty
    */
   void take(
       StepKind kind,
@@ -53,7 +59,10 @@ final class MembershipSteps {
     confirm(members);
   }
 
-  /** Reports the steps that {@code members} show, each only once. */
+  /**
+   * Reports each attempted step whose effect is visible in {@code members}, unless that step has
+   * already been reported.
+   */
   void confirm(List<Member> members) {
     taken.forEach(
         (kind, event) -> event.apply(members).ifPresent(shown -> reportOnce(kind, shown)));
@@ -63,7 +72,7 @@ final class MembershipSteps {
     return reported.contains(kind);
   }
 
-  /** Reports a step, unless this change has reported it already. */
+  /** Passes {@code event} to the listener, unless a step of this kind has already been reported. */
   void reportOnce(StepKind kind, MembershipEvent event) {
     if (reported.add(kind)) {
       listener.accept(event);

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks the URLs that members use to connect to each other. The rules are those of etcd. */
+/**
+ * Validates peer URLs, at which members connect to each other, by the same rules as etcd. Also
+ * converts these URLs between {@link URI} and etcd's text form.
+ */
 final class PeerUrlRules {
-  // Not URI.getHost(), which returns null for host names with an underscore.
+  // A pattern is used because URI.getHost() returns null for host names with an underscore.
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(\\[[^\\[\\]]+]|[^:\\[\\]]+):(?<port>[0-9]{1,5})");
 
@@ -19,8 +22,8 @@ final class PeerUrlRules {
   private PeerUrlRules() {}
 
   /**
-   * Parses a URL from the server. {@link URI} refuses an IPv6 address with a zone such as br-0,
-   * unless its brackets are escaped.
+   * Parses a peer URL that etcd has returned. {@link URI} rejects an IPv6 address with a zone ID
+   * such as {@code br-0}, so in that case the brackets around the address are percent-encoded.
    */
   static URI parse(String url) {
     try {
@@ -30,12 +33,15 @@ final class PeerUrlRules {
     }
   }
 
-  /** Checks a URL, and returns it as the member list will have it. */
+  /**
+   * Validates a peer URL, and returns it in the form in which it will appear in {@link
+   * Member#peerUrls()}, so that the two can be compared.
+   */
   static URI asListed(URI url) {
     return parse(checked(url));
   }
 
-  /** Returns the URLs in the form that the server expects. */
+  /** Validates peer URLs, and returns them in the text form that etcd expects. */
   static List<String> checked(URI... urls) {
     if (urls.length == 0) {
       throw new IllegalArgumentException("at least one peer URL is required");
@@ -61,7 +67,10 @@ final class PeerUrlRules {
     return url.getScheme() + "://" + forServer(authority);
   }
 
-  /** etcd expects plain brackets around an IPv6 address, and "%25" before its zone. */
+  /**
+   * Converts a host and port to the form that etcd expects: an IPv6 address has unescaped brackets,
+   * and its zone ID is preceded by {@code %25} instead of a bare {@code %}.
+   */
   private static String forServer(String authority) {
     String bracketed = authority.replaceFirst("^%5B(.*)%5D", "[$1]");
     return PLAIN_ZONE_SEPARATOR.matcher(bracketed).replaceFirst("$1%25");

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One check of the quorum, by a linearizable read. */
+/**
+ * Runs one call of {@link ClusterClient#checkQuorum}. It sends a linearizable read, which etcd can
+ * serve only with a quorum, and converts the response or error to a {@link QuorumStatus}.
+ */
 final class QuorumCheck {
   static final String OPERATION = "check quorum";
 
@@ -42,7 +45,8 @@ final class QuorumCheck {
     if (confirmsQuorum(failure)) {
       result.end(CONFIRMED, null);
     } else if (failure instanceof EtcdException known) {
-      calls.parent().end(known); // a result for the caller, but a failure in metrics
+      // The caller gets a normal result, but observers and metrics must see a failed call.
+      calls.parent().end(known);
       result.end(new QuorumStatus(Optional.of(known)), null);
     } else {
       result.end(null, failure);
@@ -50,8 +54,10 @@ final class QuorumCheck {
   }
 
   /**
-   * etcd checks the permission for a read only after a quorum has confirmed the leader. A proxy may
-   * refuse with the same code, so only etcd's own error counts.
+   * Returns whether the outcome of the read proves that the cluster has a quorum. A successful read
+   * does, and so does etcd's "permission denied" error, because etcd checks the permission for a
+   * read only after a quorum has confirmed the leader. A proxy may reject a request with the same
+   * gRPC status code, so the error counts only if it has etcd's own text.
    */
   private static boolean confirmsQuorum(@Nullable Throwable failure) {
     return failure == null

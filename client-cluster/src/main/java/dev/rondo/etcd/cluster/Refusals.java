@@ -4,7 +4,11 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 
-/** Creates the exceptions for steps of a membership change that the client does not take. */
+/**
+ * Creates the exceptions with which the client itself rejects a step of a membership change,
+ * because the step would be unsafe or is not possible yet. The step has not been sent to etcd, so
+ * the outcome is always {@code NOT_APPLIED}.
+ */
 final class Refusals {
   private Refusals() {}
 
@@ -12,7 +16,10 @@ final class Refusals {
     return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, null);
   }
 
-  /** Returns the refusal for a new member that has not started or does not respond. */
+  /**
+   * Returns a {@code LEARNER_NOT_READY} exception for a new member that has not started or does not
+   * respond.
+   */
   static EtcdException unavailable(String operation, Member member) {
     return of(
         Code.LEARNER_NOT_READY,
@@ -24,7 +31,10 @@ final class Refusals {
                 : " has not started. Start its server with --initial-cluster-state=existing"));
   }
 
-  /** Returns how messages refer to a member, which has no name before its first start. */
+  /**
+   * Returns the text that identifies a member in error messages: its name, or its first peer URL if
+   * the member has never started and so has no name.
+   */
   static String name(Member member) {
     return member.isStarted() ? member.name() : "the member at " + member.peerUrls().get(0);
   }

@@ -11,15 +11,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that a new member, which the member list shows as a voter, really runs and votes.
+ * Verifies that a new member is really running and voting, once the member list shows it as a
+ * voter. {@link MembershipChange} makes this check before it removes the old member.
  *
- * <p>The member's own status is not always enough. If an update has {@linkplain LearnerBugs hidden
- * a learner}, the member reports itself as a voter too. Only Raft knows better, and Raft never
- * makes a learner the leader. So where other proof is missing, the member has to take over the
- * leadership.
+ * <p>The member's own status is not always enough. Because of {@linkplain LearnerBugs an etcd bug},
+ * a learner whose peer URLs have been updated can appear as a voter both in the member list and in
+ * its own status. Only Raft still knows that the member is a learner, and Raft never makes a
+ * learner the leader. So if there is no other proof, this class transfers the leadership to the
+ * member as a test.
  */
 final class VoteCheck {
-  /** A leadership transfer to a voter usually takes a few round trips. */
+  /**
+   * How long to wait for a leadership transfer. A transfer to a running voter usually takes only a
+   * few round trips, so a transfer that takes this long counts as failed.
+   */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
   private final MemberConnection connection;
@@ -32,9 +37,10 @@ final class VoteCheck {
   }
 
   /**
-   * Fails unless the member runs and votes.
+   * Throws an {@link EtcdException} unless the member is running and votes. Transfers the
+   * leadership to the member if there is no other way to find out.
    *
-   * @return whether this check has transferred the leadership to the member
+   * @return whether this method has transferred the leadership to the member
    */
   boolean require(String operation, Member member, MemberStatuses statuses) {
     Optional<MemberStatus> own = statuses.of(member);
@@ -59,8 +65,9 @@ final class VoteCheck {
   }
 
   /**
-   * Checks a member that is about to be returned as a voter. No step depends on this check, so it
-   * only warns if the member or the leader cannot be asked.
+   * Verifies a member just before {@code replace} or {@code promoteWhenInSync} returns it as a
+   * voter. This check is more lenient than {@link #require}, because no removal depends on it: if
+   * the member or the leader does not respond, the check logs a warning instead of failing.
    */
   void checkResult(String operation, Member member, List<Member> members) {
     if (!member.isStarted()) {
@@ -81,8 +88,13 @@ final class VoteCheck {
   }
 
   /**
-   * Returns whether a member without a response may only be out of this client's reach. A transfer
-   * to a voter that is down blocks writes for an election timeout, so it is not tried twice.
+   * Returns whether a member that has not responded may nevertheless be running, at an address that
+   * this client cannot reach. A member that has responded to this client before is assumed to be
+   * down.
+   *
+   * <p>Also returns false once a leadership transfer has timed out, unless the member has become
+   * the leader after all. That prevents a second transfer, because each transfer to a voter that is
+   * down blocks writes for one election timeout.
    */
   private boolean mayBeRunning(Member member, boolean isLeader) {
     return member.isStarted()

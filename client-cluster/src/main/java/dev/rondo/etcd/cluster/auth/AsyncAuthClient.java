@@ -37,12 +37,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Manages users, roles and permissions without blocking. Has the operations of {@link AuthClient},
- * but returns futures. Safe for use by many threads.
+ * The asynchronous form of {@link AuthClient}: manages etcd's users, roles and permissions, and
+ * returns futures instead of blocking. Get an instance from {@link AuthClient#async()}. Immutable
+ * and thread-safe.
  *
- * <p>Arguments are checked, and passwords copied, before a method returns. If a call fails, its
- * future completes with the exception that the blocking method would throw. Futures complete on the
- * executor of the connection. Cancelling a future cancels the call.
+ * <p>An invalid argument makes the method itself throw. Passwords are copied before the method
+ * returns, so you can clear the array right away. If a call fails, its future completes
+ * exceptionally with the exception that the blocking method would throw. Futures complete on
+ * {@linkplain dev.rondo.etcd.balancer.Connection#executor() the connection's executor}, unless the
+ * call settings specify another executor. Cancelling a future cancels the call.
  */
 public class AsyncAuthClient {
   private final Calls calls;
@@ -51,28 +54,36 @@ public class AsyncAuthClient {
     this.calls = calls;
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with modified call settings, such as a different timeout. This
+   * client is not changed.
+   *
+   * @param changes modifies a builder that starts with this client's current settings
+   */
   public AsyncAuthClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client that uses {@code settings} instead of all of its current call
+   * settings. This client is not changed.
+   */
   public AsyncAuthClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new AsyncAuthClient(calls.with(settings));
   }
 
-  /** See {@link AuthClient#enable}. */
+  /** Enables authentication in the cluster. See {@link AuthClient#enable}. */
   public CompletableFuture<Void> enable() {
     return change(Rpcs.Auth.ENABLE, AuthEnableRequest.getDefaultInstance());
   }
 
-  /** See {@link AuthClient#disable}. */
+  /** Disables authentication in the cluster. See {@link AuthClient#disable}. */
   public CompletableFuture<Void> disable() {
     return change(Rpcs.Auth.DISABLE, AuthDisableRequest.getDefaultInstance());
   }
 
-  /** See {@link AuthClient#status}. */
+  /** Returns whether authentication is enabled. See {@link AuthClient#status}. */
   public CompletableFuture<AuthStatus> status() {
     return calls.call(
         Rpcs.Auth.STATUS,
@@ -80,7 +91,7 @@ public class AsyncAuthClient {
         answer -> new AuthStatus(answer.getEnabled(), answer.getAuthRevision()));
   }
 
-  /** See {@link AuthClient#addUser(String, char[])}. */
+  /** Adds a user with a password. See {@link AuthClient#addUser(String, char[])}. */
   public CompletableFuture<Void> addUser(String user, char[] password) {
     requireNonNull(user, "user");
     requireNonNull(password, "password");
@@ -92,13 +103,13 @@ public class AsyncAuthClient {
             .build());
   }
 
-  /** See {@link AuthClient#addUser(String, char[])}. */
+  /** Adds a user with a password. See {@link AuthClient#addUser(String, char[])}. */
   public CompletableFuture<Void> addUser(String user, String password) {
     requireNonNull(password, "password");
     return addUser(user, password.toCharArray());
   }
 
-  /** See {@link AuthClient#addUserWithoutPassword}. */
+  /** Adds a user who has no password. See {@link AuthClient#addUserWithoutPassword}. */
   public CompletableFuture<Void> addUserWithoutPassword(String user) {
     requireNonNull(user, "user");
     return change(
@@ -109,7 +120,7 @@ public class AsyncAuthClient {
             .build());
   }
 
-  /** See {@link AuthClient#deleteUser}. */
+  /** Deletes a user. See {@link AuthClient#deleteUser}. */
   public CompletableFuture<Void> deleteUser(String user) {
     requireNonNull(user, "user");
     return removal(
@@ -118,7 +129,7 @@ public class AsyncAuthClient {
         Code.USER_NOT_FOUND);
   }
 
-  /** See {@link AuthClient#changePassword(String, char[])}. */
+  /** Changes a user's password. See {@link AuthClient#changePassword(String, char[])}. */
   public CompletableFuture<Void> changePassword(String user, char[] password) {
     requireNonNull(user, "user");
     requireNonNull(password, "password");
@@ -130,13 +141,13 @@ public class AsyncAuthClient {
             .build());
   }
 
-  /** See {@link AuthClient#changePassword(String, char[])}. */
+  /** Changes a user's password. See {@link AuthClient#changePassword(String, char[])}. */
   public CompletableFuture<Void> changePassword(String user, String password) {
     requireNonNull(password, "password");
     return changePassword(user, password.toCharArray());
   }
 
-  /** See {@link AuthClient#user}. */
+  /** Returns a user and the user's roles. See {@link AuthClient#user}. */
   public CompletableFuture<User> user(String user) {
     requireNonNull(user, "user");
     return calls.call(
@@ -145,7 +156,7 @@ public class AsyncAuthClient {
         answer -> new User(user, answer.getRolesList()));
   }
 
-  /** See {@link AuthClient#users}. */
+  /** Returns the names of all users. See {@link AuthClient#users}. */
   public CompletableFuture<List<String>> users() {
     return calls.call(
         Rpcs.Auth.USER_LIST,
@@ -153,7 +164,7 @@ public class AsyncAuthClient {
         answer -> List.copyOf(answer.getUsersList()));
   }
 
-  /** See {@link AuthClient#grantRole}. */
+  /** Grants a role to a user. See {@link AuthClient#grantRole}. */
   public CompletableFuture<Void> grantRole(String user, String role) {
     requireNonNull(user, "user");
     requireNonNull(role, "role");
@@ -165,7 +176,7 @@ public class AsyncAuthClient {
             .build());
   }
 
-  /** See {@link AuthClient#revokeRole}. */
+  /** Revokes a role from a user. See {@link AuthClient#revokeRole}. */
   public CompletableFuture<Void> revokeRole(String user, String role) {
     requireNonNull(user, "user");
     requireNonNull(role, "role");
@@ -178,14 +189,14 @@ public class AsyncAuthClient {
         Code.ROLE_NOT_GRANTED);
   }
 
-  /** See {@link AuthClient#addRole}. */
+  /** Adds a role without permissions. See {@link AuthClient#addRole}. */
   public CompletableFuture<Void> addRole(String role) {
     requireNonNull(role, "role");
     return change(
         Rpcs.Auth.ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(named("role", role)).build());
   }
 
-  /** See {@link AuthClient#deleteRole}. */
+  /** Deletes a role. See {@link AuthClient#deleteRole}. */
   public CompletableFuture<Void> deleteRole(String role) {
     requireNonNull(role, "role");
     return removal(
@@ -194,7 +205,7 @@ public class AsyncAuthClient {
         Code.ROLE_NOT_FOUND);
   }
 
-  /** See {@link AuthClient#role}. */
+  /** Returns a role and its permissions. See {@link AuthClient#role}. */
   public CompletableFuture<Role> role(String role) {
     requireNonNull(role, "role");
     return calls.call(
@@ -203,7 +214,7 @@ public class AsyncAuthClient {
         answer -> new Role(role, Permissions.read(answer.getPermList())));
   }
 
-  /** See {@link AuthClient#roles}. */
+  /** Returns the names of all roles. See {@link AuthClient#roles}. */
   public CompletableFuture<List<String>> roles() {
     return calls.call(
         Rpcs.Auth.ROLE_LIST,
@@ -211,7 +222,7 @@ public class AsyncAuthClient {
         answer -> List.copyOf(answer.getRolesList()));
   }
 
-  /** See {@link AuthClient#grantPermission}. */
+  /** Grants a permission to a role. See {@link AuthClient#grantPermission}. */
   public CompletableFuture<Void> grantPermission(String role, Permission permission) {
     requireNonNull(role, "role");
     requireNonNull(permission, "permission");
@@ -223,7 +234,7 @@ public class AsyncAuthClient {
             .build());
   }
 
-  /** See {@link AuthClient#revokePermission}. */
+  /** Revokes a permission from a role. See {@link AuthClient#revokePermission}. */
   public CompletableFuture<Void> revokePermission(String role, KeyRange range) {
     requireNonNull(role, "role");
     requireNonNull(range, "range");
@@ -242,9 +253,14 @@ public class AsyncAuthClient {
   }
 
   /**
-   * Removes something. If a retry finds that it no longer exists, an earlier attempt with an
-   * unknown outcome may have removed it, so the call succeeds. Additions do not work this way: if
-   * the object already exists, another client may have added it.
+   * Sends a request that deletes or revokes a user, role or permission.
+   *
+   * <p>If an attempt has an unknown outcome and its retry finds that the object is gone, the first
+   * attempt may have removed the object, so the call succeeds. There is no such rule for requests
+   * that add an object: if a retry finds that the object already exists, another client may have
+   * added it.
+   *
+   * @param gone the error code with which etcd reports that the object does not exist
    */
   private <Q, R> CompletableFuture<Void> removal(Rpc<Q, R> rpc, Q request, Code gone) {
     return calls.observe(rpc.operation(), steps -> removal(steps, rpc, request, gone));

@@ -5,19 +5,20 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.api.KeyRange;
 
 /**
- * A permission to access a range of keys.
+ * A permission to read or write a range of keys. Create one with {@link #read}, {@link #write} or
+ * {@link #readWrite}, and grant it to a role with {@link AuthClient#grantPermission}. Immutable.
  *
- * @param access the kind of access
- * @param range the keys
+ * @param access the operations that the permission allows
+ * @param range the keys to which the permission applies
  */
 public record Permission(Access access, KeyRange range) {
-  /** A kind of access to keys. */
+  /** The operations that a permission allows. */
   public enum Access {
     /** Allows get and watch. */
     READ,
     /** Allows put and delete. */
     WRITE,
-    /** Allows both. */
+    /** Allows get, watch, put and delete. */
     READWRITE
   }
 

@@ -8,7 +8,10 @@ import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts permissions to and from messages, in which the kinds of access have the same names. */
+/**
+ * Converts between {@link Permission} and etcd's protobuf message for a permission. The access
+ * types are converted by name, because the constants of both enums have the same names.
+ */
 final class Permissions {
   private static final Bytes FIRST_KEY = Bytes.of((byte) 0);
 
@@ -43,8 +46,9 @@ final class Permissions {
   }
 
   /**
-   * Returns the range of a permission, or empty if no key can be in it. Servers up to 3.4 accept
-   * ranges that start with an empty key or end before their start.
+   * Returns the key range of a permission, or empty if that range cannot contain any key. etcd 3.4
+   * and older accept permissions whose range starts with an empty key or ends before its start,
+   * which {@link KeyRange} cannot represent.
    */
   private static Optional<KeyRange> range(dev.rondo.etcd.wire.Permission permission) {
     Bytes start = bytes(permission.getKey());

@@ -3,13 +3,13 @@ package dev.rondo.etcd.cluster.auth;
 import java.util.List;
 
 /**
- * A user.
+ * An etcd user, as returned by {@link AuthClient#user}. Immutable.
  *
- * @param name the name of the user
- * @param roles the names of the roles that the user has
+ * @param name the user name
+ * @param roles the names of the roles that have been granted to the user
  */
 public record User(String name, List<String> roles) {
-  /** Copies the list. */
+  /** Creates a user with an immutable copy of {@code roles}. */
   public User {
     roles = List.copyOf(roles);
   }

@@ -30,12 +30,14 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Maintains individual members without blocking. Has the operations of {@link MaintenanceClient},
- * but returns futures. Safe for use by many threads.
+ * The asynchronous form of {@link MaintenanceClient}: inspects and maintains individual etcd
+ * members, and returns futures instead of blocking. Get an instance from {@link
+ * MaintenanceClient#async()}. Immutable and thread-safe.
  *
- * <p>Arguments are checked before a method returns. If a call fails, its future completes with the
- * exception that the blocking method would throw. Futures complete on the executor of the
- * connection. Cancelling a future cancels the call.
+ * <p>An invalid argument makes the method itself throw. If a call fails, its future completes
+ * exceptionally with the exception that the blocking method would throw. Futures complete on
+ * {@linkplain dev.rondo.etcd.balancer.Connection#executor() the connection's executor}, unless the
+ * call settings specify another executor. Cancelling a future cancels the call.
  */
 public class AsyncMaintenanceClient {
 
@@ -45,24 +47,34 @@ public class AsyncMaintenanceClient {
     this.calls = calls;
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with modified call settings, such as a different timeout. This
+   * client is not changed.
+   *
+   * @param changes modifies a builder that starts with this client's current settings
+   */
   public AsyncMaintenanceClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client that uses {@code settings} instead of all of its current call
+   * settings. This client is not changed.
+   */
   public AsyncMaintenanceClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new AsyncMaintenanceClient(calls.with(settings));
   }
 
-  /** See {@link MaintenanceClient#status}. */
+  /** Returns the status of the member at an endpoint. See {@link MaintenanceClient#status}. */
   public CompletableFuture<MemberStatus> status(Endpoint endpoint) {
     requireNonNull(endpoint, "endpoint");
     return status(calls.at(endpoint));
   }
 
-  /** See {@link MaintenanceClient#statusOfMember}. */
+  /**
+   * Returns the status of the member with this ID. See {@link MaintenanceClient#statusOfMember}.
+   */
   public CompletableFuture<MemberStatus> statusOfMember(MemberId member) {
     requireNonNull(member, "member");
     return status(calls.at(member));
@@ -96,18 +108,24 @@ public class AsyncMaintenanceClient {
             : Optional.empty());
   }
 
-  /** Servers leave fields empty that they do not support. */
+  /**
+   * Converts an empty string, which is what older etcd versions return for a field that they do not
+   * support, to an empty {@code Optional}.
+   */
   private static Optional<String> unlessEmpty(String text) {
     return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
-  /** See {@link MaintenanceClient#alarms}. */
+  /**
+   * Lists the cluster's active alarms. Do not poll this method on etcd 3.5.3 or 3.5.4; see {@link
+   * MaintenanceClient#alarms}.
+   */
   public CompletableFuture<List<Alarm>> alarms() {
     return alarms(
         Rpcs.Maintenance.ALARM_LIST, AlarmRequest.newBuilder().setAction(AlarmAction.GET));
   }
 
-  /** See {@link MaintenanceClient#disarm}. */
+  /** Disarms (clears) an alarm. See {@link MaintenanceClient#disarm}. */
   public CompletableFuture<List<Alarm>> disarm(Alarm alarm) {
     requireNonNull(alarm, "alarm");
     return alarms(
@@ -131,13 +149,13 @@ public class AsyncMaintenanceClient {
         .toList();
   }
 
-  /** See {@link MaintenanceClient#defragment}. */
+  /** Defragments the member at an endpoint. See {@link MaintenanceClient#defragment}. */
   public CompletableFuture<Void> defragment(Endpoint endpoint) {
     requireNonNull(endpoint, "endpoint");
     return defragment(calls.at(endpoint));
   }
 
-  /** See {@link MaintenanceClient#defragmentMember}. */
+  /** Defragments the member with this ID. See {@link MaintenanceClient#defragmentMember}. */
   public CompletableFuture<Void> defragmentMember(MemberId member) {
     requireNonNull(member, "member");
     return defragment(calls.at(member));
@@ -148,14 +166,14 @@ public class AsyncMaintenanceClient {
         Rpcs.Maintenance.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), answer -> null);
   }
 
-  /** See {@link MaintenanceClient#hashKv}. */
+  /** Hashes the data of the member at an endpoint. See {@link MaintenanceClient#hashKv}. */
   public CompletableFuture<KeyValueHash> hashKv(Endpoint endpoint, Revision revision) {
     requireNonNull(revision, "revision");
     requireNonNull(endpoint, "endpoint");
     return hashKv(calls.at(endpoint), revision);
   }
 
-  /** See {@link MaintenanceClient#hashKvOfMember}. */
+  /** Hashes the data of the member with this ID. See {@link MaintenanceClient#hashKvOfMember}. */
   public CompletableFuture<KeyValueHash> hashKvOfMember(MemberId member, Revision revision) {
     requireNonNull(revision, "revision");
     requireNonNull(member, "member");
@@ -174,7 +192,7 @@ public class AsyncMaintenanceClient {
                 revision(answer.getHashRevision())));
   }
 
-  /** See {@link MaintenanceClient#moveLeader}. */
+  /** Makes another member the etcd leader. See {@link MaintenanceClient#moveLeader}. */
   public CompletableFuture<Void> moveLeader(MemberId target) {
     requireNonNull(target, "target");
     if (target.isNone()) {
@@ -186,14 +204,21 @@ public class AsyncMaintenanceClient {
         answer -> null);
   }
 
-  /** See {@link MaintenanceClient#snapshot(Endpoint, Path)}. */
+  /**
+   * Saves a backup of the member at an endpoint to a file, without progress reports. See {@link
+   * #snapshot(Endpoint, Path, SnapshotProgress)}.
+   */
   public CompletableFuture<Snapshot> snapshot(Endpoint endpoint, Path file) {
     return snapshot(endpoint, file, (writtenBytes, remainingBytes) -> {});
   }
 
   /**
-   * See {@link MaintenanceClient#snapshot(Endpoint, Path, SnapshotProgress)}. Cancelling or
-   * completing the future deletes the unfinished file before that returns. A finished one stays.
+   * Saves a backup of the member at an endpoint to a file. See {@link
+   * MaintenanceClient#snapshot(Endpoint, Path, SnapshotProgress)}.
+   *
+   * <p>If you cancel the future or complete it yourself, the download stops, and the temporary file
+   * is deleted before your call to {@code cancel} or {@code complete} returns. A backup that has
+   * already been moved to {@code file} is not deleted.
    */
   public CompletableFuture<Snapshot> snapshot(
       Endpoint endpoint, Path file, SnapshotProgress progress) {
@@ -203,12 +228,18 @@ public class AsyncMaintenanceClient {
     return snapshot(steps -> steps.at(endpoint), String.valueOf(endpoint), file, progress);
   }
 
-  /** See {@link MaintenanceClient#snapshotOfMember(MemberId, Path)}. */
+  /**
+   * Saves a backup of the member with this ID to a file, without progress reports. See {@link
+   * MaintenanceClient#snapshotOfMember(MemberId, Path)}.
+   */
   public CompletableFuture<Snapshot> snapshotOfMember(MemberId member, Path file) {
     return snapshotOfMember(member, file, (writtenBytes, remainingBytes) -> {});
   }
 
-  /** As {@link #snapshot(Endpoint, Path, SnapshotProgress)}, for the member with this ID. */
+  /**
+   * Saves a backup of the member with this ID to a file. Otherwise works like {@link
+   * #snapshot(Endpoint, Path, SnapshotProgress)}.
+   */
   public CompletableFuture<Snapshot> snapshotOfMember(
       MemberId member, Path file, SnapshotProgress progress) {
     requireNonNull(file, "file");

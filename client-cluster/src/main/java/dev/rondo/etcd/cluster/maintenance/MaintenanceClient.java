@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Monitors, backs up and defragments individual members. Safe for use by many threads.
+ * Inspects and maintains individual etcd members: reads their status, defragments them, hashes
+ * their data and takes backups. Also lists and disarms alarms, and transfers the leadership. Get an
+ * instance from {@code Etcd.maintenance()} or {@link #over}. Immutable and thread-safe.
  *
  * <pre>{@code
  * MaintenanceClient maintenance = MaintenanceClient.over(connection);
@@ -29,172 +31,239 @@ import java.util.function.Consumer;
  * maintenance.snapshot(endpoint, Path.of("backup.db"));
  * }</pre>
  *
- * <p>Methods with an endpoint send their request only to that endpoint, over the existing
- * connection, and do not retry it. An endpoint that does not belong to the connection causes an
- * {@link IllegalArgumentException}. All methods throw an {@link EtcdException} if the call fails.
+ * <p>There are two ways to select the member:
  *
- * <p>If an endpoint stands for several members, such a request goes to the first of {@link
- * EndpointStatus#members}. Methods with a {@link MemberId} reach each of them. They wait for a
- * connection to that member until the timeout, and then fail with {@link Code#UNAVAILABLE}. Behind
- * a balancer of requests, such as nginx, no member can be chosen.
+ * <ul>
+ *   <li><b>By endpoint.</b> A method that takes an {@link Endpoint} sends its request only to that
+ *       endpoint, over the existing connection, and never fails over to another endpoint. If the
+ *       endpoint is not one of the connection's endpoints, the method throws an {@link
+ *       IllegalArgumentException}. If several members are behind the endpoint, as with a load
+ *       balancer or a Kubernetes Service, the request goes to the first member in {@link
+ *       EndpointStatus#members}.
+ *   <li><b>By member ID.</b> A method that takes a {@link MemberId}, such as {@link
+ *       #statusOfMember}, can reach any of the members behind such an endpoint. It waits for a
+ *       connection to that member, and fails with {@link Code#UNAVAILABLE} if there is none when
+ *       the call timeout expires.
+ * </ul>
+ *
+ * <p>Behind an L7 (gRPC) load balancer such as nginx, you cannot select a member in either way,
+ * because the load balancer chooses the member for each request.
+ *
+ * <p>The methods block; {@link #async()} returns a client that does not. If a call fails, the
+ * method throws an {@link EtcdException}.
  */
 public class MaintenanceClient {
   private final Calls calls;
-  private final AsyncMaintenanceClient direct; // completes on I/O threads: only for Blocking.await
+
+  /**
+   * Implements the blocking methods. Its futures complete on I/O threads, so they may only be
+   * passed to {@link Blocking#await}, and must never reach the application.
+   */
+  private final AsyncMaintenanceClient direct;
 
   MaintenanceClient(Calls calls) {
     this.calls = calls;
     this.direct = new AsyncMaintenanceClient(calls);
   }
 
-  /** Returns a client that uses {@code connection}. The caller closes the connection. */
+  /**
+   * Returns a client that sends its calls over {@code connection}. The client does not own the
+   * connection, so you remain responsible for closing the connection.
+   */
   public static MaintenanceClient over(Connection connection) {
     return new MaintenanceClient(Calls.over(connection));
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with modified call settings, such as a different timeout. This
+   * client is not changed.
+   *
+   * @param changes modifies a builder that starts with this client's current settings
+   */
   public MaintenanceClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client that uses {@code settings} instead of all of its current call
+   * settings. This client is not changed.
+   */
   public MaintenanceClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new MaintenanceClient(calls.with(settings));
   }
 
-  /** Returns a client with the same operations that does not block. */
+  /** Returns a client for the same calls whose methods return futures instead of blocking. */
   public AsyncMaintenanceClient async() {
     return new AsyncMaintenanceClient(calls.async());
   }
 
-  /** Returns the status of the member at an endpoint. This works without a leader. */
+  /**
+   * Returns the status of the member at an endpoint, including its etcd version, database size and
+   * leader. This call works even if the cluster has no leader.
+   */
   public MemberStatus status(Endpoint endpoint) {
     return Blocking.await(direct.status(endpoint));
   }
 
-  /** As {@link #status}, for the member with this ID. */
+  /** Returns the status of the member with this ID. Otherwise works like {@link #status}. */
   public MemberStatus statusOfMember(MemberId member) {
     return Blocking.await(direct.statusOfMember(member));
   }
 
-  /** Lists the alarms of the whole cluster. */
+  /**
+   * Asks etcd for the active alarms of all members.
+   *
+   * <p><b>Do not poll this method on etcd 3.5.3 or 3.5.4.</b> Each call adds an entry to the Raft
+   * log, and those versions do not record in their database that they have applied the entry. If a
+   * member takes a Raft snapshot after such calls, and then crashes or loses power before the next
+   * write, it can fail to start again (etcd issue 14382). Poll {@link #knownAlarms} instead, which
+   * sends no request.
+   */
   public List<Alarm> alarms() {
     return Blocking.await(direct.alarms());
   }
 
   /**
    * Returns the {@link AlarmType#CORRUPT} and {@link AlarmType#NOSPACE} alarms that the connection
-   * has last seen, for meters and health checks. Makes no call and does not block.
+   * has most recently seen. This method sends no request and does not block, so it is suitable for
+   * metrics and health checks.
    *
-   * <p>The connection checks the alarms every five seconds while it makes calls, and about once a
-   * minute while it is idle. The list is empty if the user may not read the status of the members.
-   * Use {@link #alarms} to ask etcd for the current list.
+   * <p>The connection learns of alarms from the members' status, which it requests every 5 s while
+   * your application makes calls, and about once a minute while the application is idle. If the
+   * etcd user is not allowed to read the status, the list is always empty. To ask etcd for the
+   * current alarms, use {@link #alarms}.
    */
   public List<Alarm> knownAlarms() {
     return AsyncMaintenanceClient.convert(calls.knownAlarms());
   }
 
   /**
-   * Disarms one alarm. Returns it, or an empty list if it was not raised.
+   * Disarms (clears) an alarm.
    *
-   * <p>The server raises an alarm again if its cause persists. Before disarming {@link
-   * AlarmType#NOSPACE}, free space by compaction and {@link #defragment}.
+   * <p>etcd raises the alarm again if its cause persists. So before you disarm {@link
+   * AlarmType#NOSPACE}, free space: compact the history, and then {@linkplain #defragment
+   * defragment} each member.
+   *
+   * @return a list that contains the disarmed alarm, or an empty list if the alarm was not active
    */
   public List<Alarm> disarm(Alarm alarm) {
     return Blocking.await(direct.disarm(alarm));
   }
 
   /**
-   * Rewrites the backend file of a member without its free pages.
+   * Defragments the database of the member at an endpoint. The member rewrites its database file
+   * without the free pages, which returns their space to the file system.
    *
-   * <p>The member does not respond to other requests in the meantime, so defragment one member
-   * after another. The call takes about as long as writing the file. Set a sufficient timeout with
-   * {@link #with(Consumer)} and {@link CallSettings.Builder#timeout}. If the timeout expires, the
-   * server still completes the operation.
+   * <p>The member does not respond to other requests while it defragments, so defragment only one
+   * member at a time. The call takes about as long as writing the whole file, which can exceed the
+   * default call timeout. Set a longer timeout with {@link #with(Consumer)} and {@link
+   * CallSettings.Builder#timeout}. If the timeout expires, the call fails, but the member still
+   * completes the defragmentation.
    *
-   * <p>A leader cannot renew leases meanwhile, so {@linkplain #moveLeader move the leadership} away
-   * first.
+   * <p>The leader cannot renew leases while it defragments, so clients may lose their leases and
+   * locks. Before you defragment the leader, {@linkplain #moveLeader transfer the leadership} to
+   * another member.
    */
   public void defragment(Endpoint endpoint) {
     Blocking.await(direct.defragment(endpoint));
   }
 
-  /** As {@link #defragment}, for the member with this ID. */
+  /** Defragments the member with this ID. Otherwise works like {@link #defragment}. */
   public void defragmentMember(MemberId member) {
     Blocking.await(direct.defragmentMember(member));
   }
 
   /**
-   * Returns a hash of all keys and values of a member up to a revision, to compare members with
-   * each other. This works without a leader.
+   * Returns a hash of the keys and values that the member at an endpoint has stored up to a
+   * revision. To find a member with corrupt data, request the hash from each member with the same
+   * revision, and compare the results. This call works even if the cluster has no leader.
    *
-   * @param revision the last revision to include, or {@link Revision#NONE} for the newest; fails
-   *     with {@link Code#COMPACTED} or {@link Code#FUTURE_REVISION} if the member does not have it
+   * <p>Fails with {@link Code#COMPACTED} if the revision has been compacted, and with {@link
+   * Code#FUTURE_REVISION} if the member has not reached the revision yet.
+   *
+   * @param revision the last revision to include, or {@link Revision#NONE} for the member's current
+   *     revision
    */
   public KeyValueHash hashKv(Endpoint endpoint, Revision revision) {
     return Blocking.await(direct.hashKv(endpoint, revision));
   }
 
-  /** As {@link #hashKv}, for the member with this ID. */
+  /**
+   * Returns a hash of the keys and values of the member with this ID. Otherwise works like {@link
+   * #hashKv}.
+   */
   public KeyValueHash hashKvOfMember(MemberId member, Revision revision) {
     return Blocking.await(direct.hashKvOfMember(member, revision));
   }
 
   /**
-   * Transfers the leadership to another member.
+   * Transfers the etcd (Raft) leadership to another member.
    *
-   * <p>Only the leader can do this. The other members refuse the request, so the client tries one
-   * endpoint after another until it reaches the leader.
+   * <p>Only the current leader accepts this request. The client therefore tries one endpoint after
+   * another until it reaches the leader.
    *
-   * @param target a voting member; otherwise the call fails with {@link Code#BAD_LEADER_TRANSFEREE}
-   * @throws EtcdException for example with {@link Code#NOT_LEADER} if no endpoint of the connection
-   *     has become the leader until the timeout
+   * @param target the ID of the voting member that is to become the leader. For any other ID, such
+   *     as a learner's, the call fails with {@link Code#BAD_LEADER_TRANSFEREE}.
+   * @throws EtcdException if the call fails, for example with {@link Code#NOT_LEADER} if the client
+   *     has not reached the leader at any of its endpoints when the timeout expires
    */
   public void moveLeader(MemberId target) {
     Blocking.await(direct.moveLeader(target));
   }
 
   /**
-   * Writes a backup of a member to a file; see {@link #snapshot(Endpoint, Path, SnapshotProgress)}.
+   * Saves a backup of the member at an endpoint to a file, without progress reports. See {@link
+   * #snapshot(Endpoint, Path, SnapshotProgress)}.
    */
   public Snapshot snapshot(Endpoint endpoint, Path file) {
     return snapshot(endpoint, file, (writtenBytes, remainingBytes) -> {});
   }
 
   /**
-   * Writes a backup of a member to a file, which {@code etcdctl} and {@code etcdutl} can restore.
-   * This works without a leader. The backup has only what that member has applied, so it may lack
-   * writes that other members have acknowledged; {@link Snapshot#revision} says where it ends.
+   * Saves a backup (snapshot) of the member at an endpoint to a file, which you can restore with
+   * {@code etcdutl} or {@code etcdctl}. This call works even if the cluster has no leader.
    *
-   * <p>The client writes to a temporary file in the same directory, whose name begins with that of
-   * {@code file} and ends with {@code .part}. When the backup is complete, its digest is verified
-   * and the data is on disk, the temporary file replaces {@code file}. If the call fails, an
-   * existing {@code file} stays unchanged and the temporary file is deleted; it remains only if the
-   * process is killed. Where the system supports file permissions, only the owner can access the
-   * files.
+   * <p>The backup contains only the writes that this member has applied. If the member is lagging,
+   * the backup lacks writes that other members have already acknowledged. {@link Snapshot#revision}
+   * tells you the last revision that the backup contains.
    *
-   * <p>The duration of the whole backup is not limited. {@link CallSettings#timeout} is the maximum
-   * time that the server may send no data; the client detects this after at most twice that time.
+   * <p>The client downloads the backup to a temporary file in the same directory, whose name begins
+   * with the name of {@code file} and ends with {@code .part}. When the download is complete, the
+   * client verifies its SHA-256 digest, flushes the data to disk, and atomically renames the
+   * temporary file to {@code file}, replacing any existing file. If the call fails, an existing
+   * {@code file} stays unchanged, and the client deletes the temporary file. The temporary file is
+   * left behind only if your process is killed. On file systems that support permissions, both
+   * files are accessible only to their owner.
+   *
+   * <p>There is no time limit for the download as a whole. Instead, the {@linkplain
+   * CallSettings#timeout call timeout} limits how long the server may go without sending data. The
+   * client can take up to twice the timeout to detect such a stall.
    *
    * @param file the file to write; its directory must exist
-   * @param progress is notified after each piece
+   * @param progress is called each time a chunk of the backup has been written
    * @throws IllegalArgumentException if {@code file} is a directory, or if its directory does not
    *     exist
    * @throws java.io.UncheckedIOException if the file cannot be written
-   * @throws EtcdException for example with {@link Code#MALFORMED_RESPONSE} if the data is
-   *     incomplete or does not match its digest
+   * @throws EtcdException if the download fails, for example with {@link Code#MALFORMED_RESPONSE}
+   *     if the data is incomplete or does not match its digest
    */
   public Snapshot snapshot(Endpoint endpoint, Path file, SnapshotProgress progress) {
     return Blocking.await(direct.snapshot(endpoint, file, progress));
   }
 
-  /** As {@link #snapshot(Endpoint, Path)}, for the member with this ID. */
+  /**
+   * Saves a backup of the member with this ID to a file. Otherwise works like {@link
+   * #snapshot(Endpoint, Path)}.
+   */
   public Snapshot snapshotOfMember(MemberId member, Path file) {
     return Blocking.await(direct.snapshotOfMember(member, file));
   }
 
-  /** As {@link #snapshot(Endpoint, Path, SnapshotProgress)}, for the member with this ID. */
+  /**
+   * Saves a backup of the member with this ID to a file, and reports the progress. Otherwise works
+   * like {@link #snapshot(Endpoint, Path, SnapshotProgress)}.
+   */
   public Snapshot snapshotOfMember(MemberId member, Path file, SnapshotProgress progress) {
     return Blocking.await(direct.snapshotOfMember(member, file, progress));
   }

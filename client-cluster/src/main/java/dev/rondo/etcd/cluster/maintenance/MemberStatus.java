@@ -7,24 +7,27 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The status of a member, as the member itself reports it.
+ * The status of one etcd member, as that member itself reports it. See {@link
+ * MaintenanceClient#status}. Immutable.
  *
- * @param header the response header, with the id and the revision of the member
- * @param version the version of etcd that it runs
- * @param dbSize size of its backend file in bytes, including free pages
- * @param dbSizeInUse bytes of the file that hold data; {@link MaintenanceClient#defragment} frees
- *     the rest
- * @param leader the leader that this member knows, or {@link MemberId#NONE}
- * @param raftIndex the last log entry that it knows to be committed
- * @param raftTerm its Raft term
- * @param raftAppliedIndex the last log entry that it has applied
- * @param errors its problems, including alarms and a missing leader; empty if there are none
- * @param isLearner whether it is a learner, which does not vote
- * @param storageVersion the version of its storage format; empty from servers before 3.6
- * @param dbSizeQuota size in bytes at which it raises {@link AlarmType#NOSPACE}; empty from servers
- *     before 3.6
- * @param downgradeTarget the target version of a downgrade in progress; empty if there is none, and
- *     from servers before 3.6
+ * @param header the response header, which contains the member's ID and current revision
+ * @param version the etcd version that the member runs
+ * @param dbSize the size of the member's database file in bytes, including free pages
+ * @param dbSizeInUse the number of bytes in the database file that hold data. {@link
+ *     MaintenanceClient#defragment} frees the rest.
+ * @param leader the ID of the leader according to this member, or {@link MemberId#NONE} if the
+ *     member has no leader
+ * @param raftIndex the index of the last Raft log entry that the member knows to be committed
+ * @param raftTerm the member's current Raft term
+ * @param raftAppliedIndex the index of the last Raft log entry that the member has applied
+ * @param errors etcd's descriptions of current problems, such as active alarms or a missing leader;
+ *     empty if there are none
+ * @param isLearner whether the member is a learner, which replicates the data but does not vote
+ * @param storageVersion the version of the member's storage format; empty before etcd 3.6
+ * @param dbSizeQuota the database size in bytes at which the member raises {@link
+ *     AlarmType#NOSPACE}; empty before etcd 3.6
+ * @param downgradeTarget the etcd version to which the cluster is being downgraded; empty if no
+ *     downgrade is in progress, and always empty before etcd 3.6
  */
 public record MemberStatus(
     ResponseHeader header,
@@ -40,7 +43,7 @@ public record MemberStatus(
     Optional<String> storageVersion,
     OptionalLong dbSizeQuota,
     Optional<String> downgradeTarget) {
-  /** Copies the list. */
+  /** Creates a status with an immutable copy of {@code errors}. */
   public MemberStatus {
     errors = List.copyOf(errors);
   }

@@ -13,14 +13,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary file in the directory of its target, which it replaces once it is complete. File
- * names are unique, so concurrent downloads to the same target do not conflict. Safe for use by
- * many threads.
+ * The temporary {@code .part} file to which a snapshot is downloaded. It is created in the target
+ * file's directory, and atomically replaces the target file once the download is complete. Each
+ * instance uses a unique file name, so concurrent downloads to the same target do not conflict.
+ * Thread-safe.
  */
 final class PartFile {
   private final Path target;
 
-  // All guarded by this.
+  // The following fields are guarded by this object's monitor.
   private @Nullable Path path;
   private @Nullable FileChannel channel;
   private boolean isOver;
@@ -36,14 +37,14 @@ final class PartFile {
     }
   }
 
-  /** Returns what {@code reader} finds in the data that was appended. */
+  /** Applies {@code reader} to the file, so that it can inspect the data written so far. */
   synchronized <T> T read(Function<FileChannel, T> reader) throws IOException {
     return reader.apply(open());
   }
 
   /**
-   * Opens the file. Where the system supports file permissions, createTempFile grants access only
-   * to the owner.
+   * Returns the file's channel, and creates the file on first use. On file systems that support
+   * permissions, {@code createTempFile} makes the file accessible only to its owner.
    */
   private FileChannel open() throws IOException {
     if (isOver) {
@@ -57,7 +58,7 @@ final class PartFile {
     return channel;
   }
 
-  /** Forces the data to disk and moves the file to its target. */
+  /** Flushes the data to disk, and atomically renames the file to the target path. */
   synchronized void moveToTarget() throws IOException {
     FileChannel file = open();
     file.force(true);
@@ -66,7 +67,10 @@ final class PartFile {
     isOver = true;
   }
 
-  /** Deletes the file unless it was moved to its target. Nothing can be appended afterwards. */
+  /**
+   * Deletes the temporary file, unless it has already been renamed to the target path. Later calls
+   * to {@link #append} fail.
+   */
   synchronized void discard() throws IOException {
     if (isOver) {
       return;

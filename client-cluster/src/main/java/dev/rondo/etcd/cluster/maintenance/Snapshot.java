@@ -6,16 +6,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A complete backup on disk.
+ * Describes a backup file that {@link MaintenanceClient} has downloaded completely and verified.
  *
- * @param file the file
- * @param size size of the file in bytes, including the digest at its end
- * @param digest the SHA-256 of all data before the digest, sent by the server and verified by the
- *     client
- * @param revision the revision of the store in the backup, at which a restored cluster begins. It
- *     is read from the file: {@link Revision#NONE} if that is not etcd's database from a
- *     little-endian machine, such as x86 or ARM
- * @param version the version of the storage format; empty from servers before 3.6
+ * @param file the absolute path of the backup file
+ * @param size the size of the file in bytes, including the digest at its end
+ * @param digest the SHA-256 digest that etcd has appended to the backup. It covers all preceding
+ *     bytes of the file, and the client has verified it.
+ * @param revision the last revision that the backup contains, which is the revision at which a
+ *     cluster restored from it starts. The client reads the revision from the file. That works only
+ *     for an etcd database that was written on a little-endian machine, such as x86 or ARM. For any
+ *     other file, the revision is {@link Revision#NONE}.
+ * @param version the version of the backup's storage format; empty before etcd 3.6
  */
 public record Snapshot(
     Path file, long size, Bytes digest, Revision revision, Optional<String> version) {}

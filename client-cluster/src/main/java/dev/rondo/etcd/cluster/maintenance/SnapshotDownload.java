@@ -28,25 +28,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads a snapshot to a file. Requests each piece after the previous one has been written.
- * Pieces are written on the thread of the connection that calls the stream listener.
+ * Downloads one snapshot from a member to a file, and is also the future for the result.
+ *
+ * <p>etcd streams the snapshot in chunks. This class requests the next chunk only after it has
+ * written the previous one. It writes the chunks in the stream listener, which runs on the
+ * connection's own threads.
  */
 final class SnapshotDownload extends OperationFuture<Snapshot>
     implements StreamListener<SnapshotResponse> {
-  private static final int PAGE_SIZE = 512; // page sizes of backend files are multiples of this
+  private static final int PAGE_SIZE = 512; // etcd's page sizes are multiples of this
   private static final int DIGEST_SIZE = 32;
   private static final long NOTHING = -1;
 
-  private final Calls calls; // to one member only
+  private final Calls calls; // pinned to one endpoint or member
   private final String source;
   private final Path target;
   private final SnapshotProgress progress;
   private final PartFile part;
   private volatile @Nullable RpcStream<SnapshotRequest> stream; // null until it is opened
   private final AtomicBoolean hasFailed = new AtomicBoolean();
-  private volatile long awaited = NOTHING; // number of the requested piece, or NOTHING
+  private volatile long awaited = NOTHING; // number of the awaited chunk, or NOTHING
 
-  // Only the listener accesses these fields.
+  // Only the stream listener's callbacks, which run one at a time, access the following fields.
   private final TrailingDigest digest = new TrailingDigest();
   private Revision revision = Revision.NONE;
   private Optional<String> version = Optional.empty();
@@ -55,9 +58,10 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   private long size;
 
   /**
-   * Creates a download; {@link #start} begins it.
+   * Creates a download, which does nothing until {@link #start} is called.
    *
-   * @param source names the endpoint or member to which {@code calls} go
+   * @param source describes the endpoint or member to which {@code calls} is pinned, for error
+   *     messages
    */
   SnapshotDownload(Calls calls, String source, Path target, SnapshotProgress progress) {
     super(
@@ -72,7 +76,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     this.part = new PartFile(target);
   }
 
-  /** Opens the stream. Must be called only once. */
+  /** Opens the stream and starts the timer that detects a stall. Must be called only once. */
   void start() {
     open();
     checkProgressLater(NOTHING);
@@ -85,8 +89,9 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     opened.send(SnapshotRequest.getDefaultInstance());
     opened.halfClose();
     requestPiece(opened);
+    // Another thread may have cancelled the download before that thread could see the new stream.
     if (isDone()) {
-      opened.cancel("the snapshot was cancelled"); // a concurrent cancel missed this stream
+      opened.cancel("the snapshot was cancelled");
     }
   }
 
@@ -96,8 +101,12 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   }
 
   /**
-   * Fails the download if the same piece is still awaited after another timeout. While a piece is
-   * written, none is awaited, so a slow disk is not mistaken for an unresponsive server.
+   * Schedules a check for a stalled download, one call timeout from now. The check fails the
+   * download if it is still waiting for the same chunk, and otherwise schedules the next check. No
+   * chunk is awaited while one is being written, so a slow disk is not mistaken for an unresponsive
+   * server.
+   *
+   * @param seen the number of the chunk that is awaited now, or {@link #NOTHING}
    */
   private void checkProgressLater(long seen) {
     Duration timeout = calls.settings().timeout();
@@ -173,7 +182,11 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     }
   }
 
-  /** Returns whether to log in again. A server refuses a token before it sends any data. */
+  /**
+   * Returns whether etcd has rejected the authentication token, and the download should be
+   * restarted with a new token. etcd rejects a token before it sends any data, so a download that
+   * has already received data is never restarted.
+   */
   private boolean mayLogInAnew(EtcdException failure) {
     return size == 0
         && !isDone()
@@ -203,7 +216,10 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     return found;
   }
 
-  /** Reports only the first failure, after the temporary file has been deleted. */
+  /**
+   * Cancels the stream, deletes the temporary file, and only then fails the future. Failures after
+   * the first are ignored.
+   */
   private void fail(Throwable failure) {
     if (hasFailed.compareAndSet(false, true)) {
       stop(failure);

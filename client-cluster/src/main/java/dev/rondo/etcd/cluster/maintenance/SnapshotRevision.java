@@ -9,20 +9,23 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the revision from a backup, because etcd does not send it.
+ * Reads the store's revision from a downloaded backup file, because etcd does not send the revision
+ * with the snapshot.
  *
- * <p>A backup is a bbolt database: a B+ tree of buckets, each of which is a B+ tree again. The keys
- * of the bucket "key" begin with the revision of a change. Only a few pages are read.
+ * <p>A backup is a bbolt database: a B+ tree of buckets, each of which is itself a B+ tree. In the
+ * bucket named "key", each entry's key begins with the revision of a change, so the last entry has
+ * the newest revision. Finding that entry requires reading only a few pages.
  */
 final class SnapshotRevision {
-  // Each page begins with a header. Elements follow, which point to keys further on in the page.
+  // Page layout: each page begins with a header, followed by an array of fixed-size elements. Each
+  // element holds the offset of a key that is stored further on in the page.
   private static final int PAGE_TYPE_OFFSET = 8;
   private static final int ELEMENT_COUNT_OFFSET = 10;
   private static final int PAGE_HEADER_SIZE = 16;
   private static final int ELEMENT_SIZE = 16;
   private static final int LEAF = 2;
 
-  // The first page describes the file.
+  // Offsets in the first page, bbolt's meta page, which describes the whole file.
   private static final int FORMAT_OFFSET = 16;
   private static final int PAGE_SIZE_OFFSET = 24;
   private static final int ROOT_BUCKET_OFFSET = 32;
@@ -30,12 +33,17 @@ final class SnapshotRevision {
 
   private static final int BUCKET_HEADER_SIZE = 16;
   private static final int MAX_KEY_SIZE = 32_768;
-  private static final int MAX_DEPTH = 32; // ends the search if pages form a cycle
+  private static final int MAX_DEPTH = 32; // stops the search if corrupt pages form a cycle
   private static final Bytes AFTER_ALL_REVISIONS = Bytes.of(new byte[] {(byte) 0xff});
 
   private final FileChannel file;
 
-  /** A key with the position in the file of its value or, in a branch page, of its subtree. */
+  /**
+   * One entry in a B+ tree page.
+   *
+   * @param position the file offset of the entry's value if the page is a leaf, or of the child
+   *     page if the page is a branch
+   */
   private record TreeEntry(Bytes key, long position) {}
 
   private SnapshotRevision(FileChannel file) {
@@ -47,18 +55,19 @@ final class SnapshotRevision {
     try {
       return new SnapshotRevision(file).revision();
     } catch (IOException e) {
-      return Revision.NONE; // the backup is worth more than its revision
+      return Revision.NONE; // an unknown revision must not fail the backup
     }
   }
 
   private Revision revision() throws IOException {
     require(read(FORMAT_OFFSET, Long.BYTES).getLong() == FORMAT);
-    long revision = 1; // of a store that was never written
+    long revision = 1; // the revision of a store that has never been written to
     TreeEntry newest = floor(bucket("key"), AFTER_ALL_REVISIONS);
     if (newest != null) {
       revision = Math.max(revision, revisionAt(newest.position() - newest.key().size()));
     }
-    // A compaction may have removed the newest changes, if they were deletes.
+    // If the newest changes were deletes, a compaction may have removed them from the "key" bucket.
+    // The compaction's revision is then the newest revision that the file records.
     TreeEntry compaction = find(bucket("meta"), "scheduledCompactRev");
     if (compaction != null) {
       revision = Math.max(revision, revisionAt(compaction.position()));
@@ -84,10 +93,16 @@ final class SnapshotRevision {
     return found != null && found.key().equals(key) ? found : null;
   }
 
-  /** Returns the entry of a bucket with the greatest key up to {@code limit}. */
+  /**
+   * Returns the entry with the greatest key that is less than or equal to {@code limit}, or null if
+   * the bucket has no such entry.
+   *
+   * @param bucket the file offset of the bucket's header
+   */
   private @Nullable TreeEntry floor(long bucket, Bytes limit) throws IOException {
     long root = read(bucket, Long.BYTES).getLong();
-    long page = root == 0 ? bucket + BUCKET_HEADER_SIZE : page(root); // small buckets are inline
+    // A root page number of 0 means that the bucket is stored inline, right after its header.
+    long page = root == 0 ? bucket + BUCKET_HEADER_SIZE : page(root);
     for (int depth = 0; depth < MAX_DEPTH; depth++) {
       boolean isLeaf = unsignedShortAt(page + PAGE_TYPE_OFFSET) == LEAF;
       TreeEntry found = floorInPage(page, isLeaf, limit);
@@ -111,8 +126,8 @@ final class SnapshotRevision {
   }
 
   private TreeEntry entry(long element, boolean isLeaf) throws IOException {
-    ByteBuffer fields =
-        read(element, ELEMENT_SIZE).position(isLeaf ? Integer.BYTES : 0); // skips flags
+    // A leaf element begins with a flags field, which is skipped. A branch element has none.
+    ByteBuffer fields = read(element, ELEMENT_SIZE).position(isLeaf ? Integer.BYTES : 0);
     long keyPosition = element + fields.getInt();
     Bytes key = Bytes.of(read(keyPosition, fields.getInt()).array());
     return new TreeEntry(key, isLeaf ? keyPosition + key.size() : page(fields.getLong()));

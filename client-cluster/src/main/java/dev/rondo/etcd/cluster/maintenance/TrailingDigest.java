@@ -7,8 +7,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * Computes the SHA-256 of data that ends with its own digest of 32 bytes. The end is not known in
- * advance, so the last 32 bytes are always kept back. Not safe for use by many threads.
+ * Computes the SHA-256 digest of a stream whose last 32 bytes are the expected digest of all
+ * preceding bytes, as in an etcd snapshot. The length of the stream is not known in advance, so the
+ * 32 most recent bytes are always held back from the computation. Not thread-safe.
  */
 final class TrailingDigest {
   private static final int SIZE = 32;
@@ -25,12 +26,15 @@ final class TrailingDigest {
     last = Arrays.copyOfRange(bytes, split, bytes.length);
   }
 
-  /** Returns the digest at the end of the data. */
+  /** Returns the expected digest, which is the last 32 bytes of the stream. */
   Bytes expected() {
     return Bytes.of(last);
   }
 
-  /** Returns the computed digest of the data before it. Must be called only once. */
+  /**
+   * Returns the digest computed over all but the last 32 bytes of the stream. Must be called only
+   * once.
+   */
   Bytes found() {
     return Bytes.of(digest.digest());
   }

@@ -1,5 +1,6 @@
 /**
- * Maintains individual members: status, alarms, defragmentation and snapshots.
+ * Inspects and maintains individual etcd members: status, alarms, defragmentation, data hashes,
+ * backups (snapshots) and leadership transfer.
  *
  * <p>Start with {@link dev.rondo.etcd.cluster.maintenance.MaintenanceClient}.
  */
