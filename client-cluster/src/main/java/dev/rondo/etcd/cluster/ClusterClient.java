@@ -74,7 +74,7 @@ public class ClusterClient {
     return new ClusterClient(
         Calls.over(connection),
         () -> endpoints(connection),
-        () -> MemberConnection.openBeside(connection));
+        () -> MemberConnection.openSeparate(connection));
   }
 
   private static List<Endpoint> endpoints(Connection connection) {

@@ -48,9 +48,9 @@ final class CorruptLeader implements AutoCloseable {
    *     has to move but each of the other voters has an alarm or does not respond. If there is no
    *     other voter at all, this method only logs a warning.
    */
-  void deposeIfLeaving(Member leaving, List<Member> members) {
+  void moveLeadershipIfNeeded(Member leaving, List<Member> members) {
     if (mayHaveAlarm()) {
-      checkAndDepose(leaving, members);
+      checkAndMoveLeadership(leaving, members);
       // Deliberately not in a finally block: if the check throws, the connection stays open, so
       // that a slow login can finish before the check is retried.
       connection.close();
@@ -93,7 +93,7 @@ final class CorruptLeader implements AutoCloseable {
     return !StatusAlarms.accusedMembers(alarms).isEmpty();
   }
 
-  private void checkAndDepose(Member leaving, List<Member> members) {
+  private void checkAndMoveLeadership(Member leaving, List<Member> members) {
     MemberStatuses statuses = connection.statuses(members).withLeader();
     if (statuses.leader().isNone()) {
       throw Refusals.of(
@@ -102,7 +102,7 @@ final class CorruptLeader implements AutoCloseable {
           "cannot check for a CORRUPT alarm, because no responding member has a leader."
               + " Check that a majority of the members are running and can reach each other");
     }
-    if (!statuses.leader().equals(leaving.id()) || statuses.accusedOfCorruption().isEmpty()) {
+    if (!statuses.leader().equals(leaving.id()) || statuses.membersWithCorruptAlarm().isEmpty()) {
       return;
     }
     List<Member> otherVoters =
@@ -120,7 +120,7 @@ final class CorruptLeader implements AutoCloseable {
 
   private static Member successor(
       Member leaving, List<Member> otherVoters, MemberStatuses statuses) {
-    List<MemberId> accused = statuses.accusedOfCorruption();
+    List<MemberId> accused = statuses.membersWithCorruptAlarm();
     String risk =
         "the new member would copy the data of " + leaving.name() + " during a CORRUPT alarm";
     List<Member> unaccused =

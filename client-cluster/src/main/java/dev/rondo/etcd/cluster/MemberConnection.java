@@ -55,7 +55,7 @@ final class MemberConnection implements AutoCloseable {
    * Opens a separate connection with the settings and endpoints of {@code client}. Endpoints that
    * are known to lead to a different cluster are left out, unless that would leave none.
    */
-  static Connection openBeside(Connection client) {
+  static Connection openSeparate(Connection client) {
     List<EndpointStatus> all = client.endpoints();
     List<EndpointStatus> own = all.stream().filter(each -> !isOfAnotherCluster(each)).toList();
     return client.connectTo(

@@ -58,7 +58,7 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
   }
 
   /** Returns the members for which etcd has raised a {@code CORRUPT} alarm. */
-  List<MemberId> accusedOfCorruption() {
+  List<MemberId> membersWithCorruptAlarm() {
     return responses.values().stream()
         .map(status -> StatusAlarms.of(status.errors()))
         .flatMap(alarms -> StatusAlarms.accusedMembers(alarms).stream())

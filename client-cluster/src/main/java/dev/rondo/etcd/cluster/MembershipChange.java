@@ -35,7 +35,7 @@ final class MembershipChange implements AutoCloseable {
   static final String REPLACE = "member replace";
 
   /** The delay before a step is retried, or before the member list is read again. */
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /**
    * How long a resumed replacement waits for the new server to start before it sends {@link
@@ -105,7 +105,7 @@ final class MembershipChange implements AutoCloseable {
     if (find(members, id).isPresent()) {
       return members;
     }
-    pause(PROMOTE);
+    sleepBeforeRetry(PROMOTE);
     return members();
   }
 
@@ -137,7 +137,7 @@ final class MembershipChange implements AutoCloseable {
       history.addReplacement(old, peerUrl);
     }
     if (joining == null) {
-      leaving.ifPresent(member -> corruptLeader.deposeIfLeaving(member, members));
+      leaving.ifPresent(member -> corruptLeader.moveLeadershipIfNeeded(member, members));
       add(peerUrl, leaving, members);
       return Optional.empty();
     }
@@ -145,7 +145,7 @@ final class MembershipChange implements AutoCloseable {
       // The corruption check needs a leader, so skip it if the new member is already a voter: the
       // cluster may have no quorum, and so no leader, until that member has started.
       if (joining.isLearner()) {
-        leaving.ifPresent(member -> corruptLeader.deposeIfLeaving(member, members));
+        leaving.ifPresent(member -> corruptLeader.moveLeadershipIfNeeded(member, members));
       }
       steps.reportOnce(StepKind.ADD, new MemberAdded(joining, members));
     }
@@ -327,12 +327,12 @@ final class MembershipChange implements AutoCloseable {
         }
       } catch (EtcdException e) {
         if (e == listenerFailure
-            || !mayPass(e)
+            || !isRetryable(e)
             || scheduler.nanoTime() - start >= Timer.nanos(timeout)) {
           throw e;
         }
         report(e);
-        pause(operation);
+        sleepBeforeRetry(operation);
       }
     }
   }
@@ -341,7 +341,7 @@ final class MembershipChange implements AutoCloseable {
    * Returns whether {@code failure} may be temporary, so that it is worth reading the member list
    * again and retrying.
    */
-  private static boolean mayPass(EtcdException failure) {
+  private static boolean isRetryable(EtcdException failure) {
     return switch (failure.code().category()) {
       case RETRY_LATER -> true;
       // Other conflicts mean that a concurrent call has already changed the member list.
@@ -373,9 +373,9 @@ final class MembershipChange implements AutoCloseable {
     }
   }
 
-  private void pause(String operation) {
+  private void sleepBeforeRetry(String operation) {
     try {
-      scheduler.sleep(PAUSE);
+      scheduler.sleep(RETRY_DELAY);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EtcdException.of(

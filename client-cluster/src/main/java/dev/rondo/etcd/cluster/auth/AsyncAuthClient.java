@@ -98,7 +98,7 @@ public class AsyncAuthClient {
     return change(
         Rpcs.Auth.USER_ADD,
         AuthUserAddRequest.newBuilder()
-            .setName(named("user", user))
+            .setName(requireNonEmpty("user", user))
             .setPasswordBytes(encoded(password))
             .build());
   }
@@ -115,7 +115,7 @@ public class AsyncAuthClient {
     return change(
         Rpcs.Auth.USER_ADD,
         AuthUserAddRequest.newBuilder()
-            .setName(named("user", user))
+            .setName(requireNonEmpty("user", user))
             .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
             .build());
   }
@@ -125,7 +125,7 @@ public class AsyncAuthClient {
     requireNonNull(user, "user");
     return removal(
         Rpcs.Auth.USER_DELETE,
-        AuthUserDeleteRequest.newBuilder().setName(named("user", user)).build(),
+        AuthUserDeleteRequest.newBuilder().setName(requireNonEmpty("user", user)).build(),
         Code.USER_NOT_FOUND);
   }
 
@@ -136,7 +136,7 @@ public class AsyncAuthClient {
     return change(
         Rpcs.Auth.USER_CHANGE_PASSWORD,
         AuthUserChangePasswordRequest.newBuilder()
-            .setName(named("user", user))
+            .setName(requireNonEmpty("user", user))
             .setPasswordBytes(encoded(password))
             .build());
   }
@@ -152,7 +152,7 @@ public class AsyncAuthClient {
     requireNonNull(user, "user");
     return calls.call(
         Rpcs.Auth.USER_GET,
-        AuthUserGetRequest.newBuilder().setName(named("user", user)).build(),
+        AuthUserGetRequest.newBuilder().setName(requireNonEmpty("user", user)).build(),
         answer -> new User(user, answer.getRolesList()));
   }
 
@@ -171,8 +171,8 @@ public class AsyncAuthClient {
     return change(
         Rpcs.Auth.USER_GRANT_ROLE,
         AuthUserGrantRoleRequest.newBuilder()
-            .setUser(named("user", user))
-            .setRole(named("role", role))
+            .setUser(requireNonEmpty("user", user))
+            .setRole(requireNonEmpty("role", role))
             .build());
   }
 
@@ -183,8 +183,8 @@ public class AsyncAuthClient {
     return removal(
         Rpcs.Auth.USER_REVOKE_ROLE,
         AuthUserRevokeRoleRequest.newBuilder()
-            .setName(named("user", user))
-            .setRole(named("role", role))
+            .setName(requireNonEmpty("user", user))
+            .setRole(requireNonEmpty("role", role))
             .build(),
         Code.ROLE_NOT_GRANTED);
   }
@@ -193,7 +193,8 @@ public class AsyncAuthClient {
   public CompletableFuture<Void> addRole(String role) {
     requireNonNull(role, "role");
     return change(
-        Rpcs.Auth.ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(named("role", role)).build());
+        Rpcs.Auth.ROLE_ADD,
+        AuthRoleAddRequest.newBuilder().setName(requireNonEmpty("role", role)).build());
   }
 
   /** Deletes a role. See {@link AuthClient#deleteRole}. */
@@ -201,7 +202,7 @@ public class AsyncAuthClient {
     requireNonNull(role, "role");
     return removal(
         Rpcs.Auth.ROLE_DELETE,
-        AuthRoleDeleteRequest.newBuilder().setRole(named("role", role)).build(),
+        AuthRoleDeleteRequest.newBuilder().setRole(requireNonEmpty("role", role)).build(),
         Code.ROLE_NOT_FOUND);
   }
 
@@ -210,8 +211,8 @@ public class AsyncAuthClient {
     requireNonNull(role, "role");
     return calls.call(
         Rpcs.Auth.ROLE_GET,
-        AuthRoleGetRequest.newBuilder().setRole(named("role", role)).build(),
-        answer -> new Role(role, Permissions.read(answer.getPermList())));
+        AuthRoleGetRequest.newBuilder().setRole(requireNonEmpty("role", role)).build(),
+        answer -> new Role(role, Permissions.fromWire(answer.getPermList())));
   }
 
   /** Returns the names of all roles. See {@link AuthClient#roles}. */
@@ -229,8 +230,8 @@ public class AsyncAuthClient {
     return change(
         Rpcs.Auth.ROLE_GRANT_PERMISSION,
         AuthRoleGrantPermissionRequest.newBuilder()
-            .setName(named("role", role))
-            .setPerm(Permissions.written(permission))
+            .setName(requireNonEmpty("role", role))
+            .setPerm(Permissions.toWire(permission))
             .build());
   }
 
@@ -241,7 +242,7 @@ public class AsyncAuthClient {
     return removal(
         Rpcs.Auth.ROLE_REVOKE_PERMISSION,
         AuthRoleRevokePermissionRequest.newBuilder()
-            .setRole(named("role", role))
+            .setRole(requireNonEmpty("role", role))
             .setKey(bytes(range.start()))
             .setRangeEnd(bytes(range.end()))
             .build(),
@@ -280,7 +281,7 @@ public class AsyncAuthClient {
                 : removed);
   }
 
-  private static String named(String what, String name) {
+  private static String requireNonEmpty(String what, String name) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException(what + " must not be empty");
     }

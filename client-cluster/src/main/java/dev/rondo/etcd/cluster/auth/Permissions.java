@@ -17,7 +17,7 @@ final class Permissions {
 
   private Permissions() {}
 
-  static dev.rondo.etcd.wire.Permission written(Permission permission) {
+  static dev.rondo.etcd.wire.Permission toWire(Permission permission) {
     return dev.rondo.etcd.wire.Permission.newBuilder()
         .setPermType(dev.rondo.etcd.wire.Permission.Type.valueOf(permission.access().name()))
         .setKey(bytes(permission.range().start()))
@@ -25,7 +25,7 @@ final class Permissions {
         .build();
   }
 
-  static List<Permission> read(List<dev.rondo.etcd.wire.Permission> permissions) {
+  static List<Permission> fromWire(List<dev.rondo.etcd.wire.Permission> permissions) {
     return permissions.stream()
         .flatMap(
             permission ->

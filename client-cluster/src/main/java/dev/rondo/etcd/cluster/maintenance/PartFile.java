@@ -24,7 +24,7 @@ final class PartFile {
   // The following fields are guarded by this object's monitor.
   private @Nullable Path path;
   private @Nullable FileChannel channel;
-  private boolean isOver;
+  private boolean isClosed;
 
   PartFile(Path target) {
     this.target = target;
@@ -47,7 +47,7 @@ final class PartFile {
    * permissions, {@code createTempFile} makes the file accessible only to its owner.
    */
   private FileChannel open() throws IOException {
-    if (isOver) {
+    if (isClosed) {
       throw new ClosedChannelException();
     }
     if (channel != null) {
@@ -64,7 +64,7 @@ final class PartFile {
     file.force(true);
     file.close();
     Files.move(Objects.requireNonNull(path), target, StandardCopyOption.ATOMIC_MOVE);
-    isOver = true;
+    isClosed = true;
   }
 
   /**
@@ -72,10 +72,10 @@ final class PartFile {
    * to {@link #append} fail.
    */
   synchronized void discard() throws IOException {
-    if (isOver) {
+    if (isClosed) {
       return;
     }
-    isOver = true;
+    isClosed = true;
     try {
       if (channel != null) {
         channel.close();

@@ -53,7 +53,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   private final TrailingDigest digest = new TrailingDigest();
   private Revision revision = Revision.NONE;
   private Optional<String> version = Optional.empty();
-  private long requestedPieces;
+  private long requestedChunks;
   private final TokenRenewals tokenRenewals = new TokenRenewals();
   private long size;
 
@@ -88,15 +88,15 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     stream = opened;
     opened.send(SnapshotRequest.getDefaultInstance());
     opened.halfClose();
-    requestPiece(opened);
+    requestChunk(opened);
     // Another thread may have cancelled the download before that thread could see the new stream.
     if (isDone()) {
       opened.cancel("the snapshot was cancelled");
     }
   }
 
-  private void requestPiece(RpcStream<SnapshotRequest> from) {
-    awaited = ++requestedPieces;
+  private void requestChunk(RpcStream<SnapshotRequest> from) {
+    awaited = ++requestedChunks;
     from.request(1);
   }
 
@@ -136,7 +136,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     try {
       store(message);
       progress.onProgress(size, message.getRemainingBytes());
-      requestPiece(Objects.requireNonNull(stream));
+      requestChunk(Objects.requireNonNull(stream));
     } catch (IOException e) {
       fail(unwritable(e));
     } catch (Throwable e) {
@@ -159,7 +159,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   @Override
   public void onEnd(@Nullable EtcdException failure) {
     awaited = NOTHING;
-    if (failure != null && mayLogInAnew(failure)) {
+    if (failure != null && shouldRetryWithNewToken(failure)) {
       open();
       return;
     }
@@ -187,7 +187,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
    * restarted with a new token. etcd rejects a token before it sends any data, so a download that
    * has already received data is never restarted.
    */
-  private boolean mayLogInAnew(EtcdException failure) {
+  private boolean shouldRetryWithNewToken(EtcdException failure) {
     return size == 0
         && !isDone()
         && tokenRenewals.tryAnother(failure.code(), TokenRefusal.MAX_TOKEN_RENEWALS);
