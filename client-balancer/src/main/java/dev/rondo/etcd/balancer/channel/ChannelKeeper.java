@@ -153,7 +153,8 @@ final class ChannelKeeper {
       lock.unlock();
     }
     log.warn(
-        "gRPC gave up its channel, or is stuck; connecting to all members again, and forgetting their verdicts");
+        "the gRPC channel has failed or is stuck, and the client is replacing it;"
+            + " reconnecting to all members and resetting their health verdicts");
     context.listener().onEvent(new ConnectionEvent.ChannelReplaced());
     next.start();
     gone.shutDown();

@@ -33,10 +33,12 @@ final class AddressAttempt {
 
   /** The next attempt to connect decides whether that cluster is admitted. */
   private static final Status OTHER_CLUSTER =
-      Status.UNAVAILABLE.withDescription("the connection leads to another cluster now");
+      Status.UNAVAILABLE.withDescription(
+          "a response on this connection came from a different cluster; reconnecting");
 
   private static final Status VERIFY_AGAIN =
-      Status.UNAVAILABLE.withDescription("the server has to be verified against the SRV domain");
+      Status.UNAVAILABLE.withDescription(
+          "reconnecting to verify the server's certificate against the SRV domain");
 
   private enum Phase {
     CONNECTING,

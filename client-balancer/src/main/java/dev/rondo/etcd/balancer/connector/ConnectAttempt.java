@@ -48,7 +48,7 @@ final class ConnectAttempt {
   private static final Duration LOOKUP_CHECK_INTERVAL = Duration.ofSeconds(3);
 
   static final ConnectFailure NOTHING_TO_TRY =
-      ConnectFailure.of(FailureKind.OTHER, "the host has no new address");
+      ConnectFailure.of(FailureKind.OTHER, "all addresses of the host have already been tried");
 
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");

@@ -39,7 +39,8 @@ public final class EndpointPool implements SearchedEndpoint {
   private static final Logger log = ConnectionLog.get();
 
   private static final Status NOT_NEEDED =
-      Status.UNAVAILABLE.withDescription("another connection to the endpoint takes its place");
+      Status.UNAVAILABLE.withDescription(
+          "the connection is not needed, because another connection is used instead");
 
   /** Is notified of all changes but those that it makes with {@link #add} and {@link #clear}. */
   interface PoolListener {
@@ -149,7 +150,7 @@ public final class EndpointPool implements SearchedEndpoint {
     if (memberOf(connection).isEmpty() || connection.health().isBalancer()) {
       return;
     }
-    log.debug("{} spreads the requests of one connection over several members", endpoint);
+    log.debug("{} is an L7 load balancer: several members respond on one connection", endpoint);
     List<ConnectedMember> spare =
         members.stream().skip(1).filter(member -> !member.connection().hasStreams()).toList();
     stopLooking(NOT_NEEDED);

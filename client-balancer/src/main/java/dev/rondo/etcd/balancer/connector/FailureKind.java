@@ -16,21 +16,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The well-known reasons why an endpoint cannot be reached, and what helps against each. */
 public enum FailureKind {
-  PROXY_DOWN(false, "Check that the proxy runs there"),
+  PROXY_DOWN(false, "Check that the proxy is running at that address"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
-  REFUSED(false, "Check that etcd runs there; its client port is usually 2379"),
+  REFUSED(false, "Check that etcd is running at that address; its client port is usually 2379"),
   UNRESPONSIVE(false, "Check the address, the firewall and the member"),
   UNKNOWN_HOST(true, "Correct the host name, or wait for it with awaitReady(...)"),
   WRONG_SCHEME(true, "Change the scheme of the endpoints"),
   NOT_ETCD(true, "Use one of etcd's --advertise-client-urls"),
   EXPIRED(true, "Renew the certificate of the server, or correct the clock"),
-  WRONG_NAME(true, "Use a host that the certificate names, or set Tls.Builder.serverName(...)"),
+  WRONG_NAME(
+      true,
+      "Use a host name that is listed in the certificate, or set Tls.Builder.serverName(...)"),
   OUTSIDE_DOMAIN(
       true,
       "Check the SRV records. To allow targets outside the domain, set"
-          + " Tls.Builder.serverName(...), or give their CA to Tls.Builder.trust(...)"),
-  UNTRUSTED(true, "Give the CA of the cluster to Tls.Builder.trust(...)"),
-  CLIENT_REFUSED(true, "Give a certificate that the server trusts to Tls.Builder.identity(...)"),
+          + " Tls.Builder.serverName(...), or pass their CA to Tls.Builder.trust(...)"),
+  UNTRUSTED(true, "Pass the cluster's CA certificate to Tls.Builder.trust(...)"),
+  CLIENT_REFUSED(
+      true, "Pass a client certificate that the server trusts to Tls.Builder.identity(...)"),
   /** Any other reason, against which nothing is known to help. */
   OTHER(false, "");
 

@@ -23,7 +23,7 @@ public final class Account {
   /** Returns an account with a copy of the password. */
   public static Account of(String user, char[] password) {
     if (user.isEmpty()) {
-      throw new IllegalArgumentException("user must have at least one character, was empty");
+      throw new IllegalArgumentException("user must not be empty");
     }
     return new Account(user, Passwords.encoded(password), trim(user, password));
   }

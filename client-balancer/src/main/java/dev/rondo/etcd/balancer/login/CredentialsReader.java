@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.login;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -86,14 +87,17 @@ final class CredentialsReader<T> {
             Code.UNAUTHENTICATED,
             WriteOutcome.NOT_APPLIED,
             "login",
-            "no credentials: " + reason,
+            "cannot read the credentials: " + reason,
             null);
     failure.setStackTrace(thrown.getStackTrace());
     return failure;
   }
 
   private void timedOut() {
-    log.warn("the credentials were not read within {}; interrupting the read", TIMEOUT);
+    log.warn(
+        "the credentials were not read within {}; interrupting the read."
+            + " Check why the supplier or file given to userFrom(...) or tokenFrom(...) blocks",
+        DurationText.of(TIMEOUT));
     interrupt();
   }
 

@@ -135,7 +135,7 @@ public final class Login implements TokenSource {
   public synchronized void refused(Token token) {
     if (current == token) {
       current = null;
-      log.debug("a server refused the token");
+      log.debug("a server rejected the token; discarding it");
     }
   }
 
@@ -294,7 +294,7 @@ public final class Login implements TokenSource {
       isInFlight = false;
     }
     if (isNews) {
-      ConnectionLog.get().warn("calls wait for valid credentials: {}", failure.getMessage());
+      ConnectionLog.get().warn("calls are waiting for valid credentials: {}", failure.getMessage());
     }
     beginIfAwaited();
   }

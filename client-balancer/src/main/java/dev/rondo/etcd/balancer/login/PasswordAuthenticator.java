@@ -47,7 +47,8 @@ final class PasswordAuthenticator implements Login.Authenticator {
       return failure;
     }
     EtcdException refusal = Login.failure(failure).orElseThrow();
-    String reason = refusal.reason() + ". Correct the name or the password of " + builderMethod;
+    String reason =
+        refusal.reason() + ". Correct the user name or password given to " + builderMethod;
     return EtcdException.of(
         refusal.code(), refusal.outcome(), refusal.operation(), reason, refusal);
   }

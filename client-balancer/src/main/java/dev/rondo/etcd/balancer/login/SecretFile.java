@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.login;
 
+import dev.rondo.etcd.api.internal.units.SizeText;
 import dev.rondo.etcd.balancer.internal.FileText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +41,7 @@ final class SecretFile {
     byte[] buffer = new byte[MAX_BYTES + 1];
     try (InputStream in = Files.newInputStream(file)) {
       int length = in.readNBytes(buffer, 0, buffer.length);
-      require(length <= MAX_BYTES, file, "is larger than " + MAX_BYTES + " bytes");
+      require(length <= MAX_BYTES, file, "is larger than " + SizeText.of(MAX_BYTES));
       char[] text = decode(file, ByteBuffer.wrap(buffer, 0, length), FileText.charset(buffer));
       require(text.length > 0, file, "is empty");
       return text;

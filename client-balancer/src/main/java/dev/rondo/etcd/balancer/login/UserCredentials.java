@@ -117,11 +117,10 @@ public record UserCredentials(
   private static String validToken(String name, String given) {
     String text = FileText.strip(given);
     if (text.isEmpty()) {
-      throw new InvalidCredentialsException(name + " must have at least one character, was empty");
+      throw new InvalidCredentialsException(name + " must not be empty");
     }
     if (text.chars().anyMatch(letter -> letter <= ' ' || letter > '~')) {
-      throw new InvalidCredentialsException(
-          name + " must consist of visible ASCII characters, and has another one");
+      throw new InvalidCredentialsException(name + " must contain only visible ASCII characters");
     }
     return text;
   }
