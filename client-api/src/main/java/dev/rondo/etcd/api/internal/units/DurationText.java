@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /**
  * Formats a duration for a message, for example as {@code 200 ms}, {@code 1.5 s} or {@code 2 min}.
- * Use this class instead of {@link Duration#toString}, which prints {@code PT0.2S}.
+ * Use this class instead of {@link Duration#toString}, which prints the ISO 8601 format.
  */
 public final class DurationText {
   private static final BigDecimal MINUTE = BigDecimal.valueOf(60);
