@@ -64,9 +64,9 @@ class AutoCompactionTest {
     var builder = CompanionCluster.builder();
 
     assertThatThrownBy(() -> builder.autoCompactKeeping(0))
-        .hasMessage("revisions must be at least 1, was 0");
+        .hasMessage("revisions must be at least 1, but was 0");
     assertThatThrownBy(() -> builder.autoCompactOlderThan(Duration.ZERO))
-        .hasMessage("retention must be positive, was PT0S");
+        .hasMessage("retention must be positive, but was 0 s");
   }
 
   private static void awaitCompacted(CompanionClient client, long revision) {

@@ -105,7 +105,7 @@ class BrokenThreadsTest {
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(() -> closing.await(Duration.ofMillis(100)))
-        .hasMessage("m0 has not stopped within PT0.1S");
+        .hasMessage("m0 has not stopped within 100 ms");
     assertThat(Thread.interrupted()).isTrue();
     assertThat(CompanionClient.areRefused(cluster.endpoints())).isTrue();
   }

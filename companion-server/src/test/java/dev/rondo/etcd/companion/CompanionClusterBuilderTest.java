@@ -19,26 +19,28 @@ class CompanionClusterBuilderTest {
 
   @Test
   void refusesNumbersThatMakeNoCluster() {
-    assertThatThrownBy(() -> builder.members(0)).hasMessage("members must be 1 to 9, was 0");
-    assertThatThrownBy(() -> builder.members(10)).hasMessage("members must be 1 to 9, was 10");
-    assertThatThrownBy(() -> builder.quota(0)).hasMessage("quota must be positive, was 0");
+    assertThatThrownBy(() -> builder.members(0)).hasMessage("members must be 1 to 9, but was 0");
+    assertThatThrownBy(() -> builder.members(10)).hasMessage("members must be 1 to 9, but was 10");
+    assertThatThrownBy(() -> builder.quota(0)).hasMessage("quota must be positive, but was 0");
     assertThatThrownBy(() -> builder.snapshotEntries(0))
-        .hasMessage("snapshotEntries must be at least 1, was 0");
+        .hasMessage("snapshotEntries must be at least 1, but was 0");
     assertThatThrownBy(() -> builder.watchProgressInterval(Duration.ZERO))
-        .hasMessage("watchProgressInterval must be positive, was PT0S");
+        .hasMessage("watchProgressInterval must be positive, but was 0 s");
     assertThatThrownBy(() -> builder.member(0, member -> member.listen("127.0.0.1", 65_536)))
-        .hasMessage("port must be 0 to 65535, was 65536");
+        .hasMessage("port must be 0 to 65535, but was 65536");
     assertThatThrownBy(() -> new Timings(Duration.ofMillis(100), Duration.ofMillis(60)))
-        .hasMessage("heartbeat must be at most half of electionTimeout PT0.1S, was PT0.06S");
+        .hasMessage("heartbeat must be at most half of electionTimeout (100 ms), but was 60 ms");
   }
 
   @Test
   void refusesWhatContradictsItself() {
     assertThatThrownBy(() -> builder.member(1, member -> member.name("other")).start())
-        .hasMessage("there is no member 1: they are counted from 0, and there are 1 of them");
+        .hasMessage(
+            "there is no member 1: members are numbered from 0, and the highest number is 0");
     assertThatThrownBy(() -> CompanionCluster.builder().tls(CompanionTls.builder().build()).start())
         .hasMessage(
-            "member m0 has no certificate: give it one in its options, or one for all to the TLS");
+            "member m0 has no certificate; call identity() on the member's options, or on"
+                + " CompanionTls.Builder to set one certificate for all members");
     assertThatThrownBy(() -> CompanionTls.builder().clientCa(Path.of("no-such-file")))
         .hasMessage("cannot read no-such-file");
     assertThatThrownBy(
@@ -48,7 +50,8 @@ class CompanionClusterBuilderTest {
                     .member(0, member -> member.peerUrl("http://same:1"))
                     .member(1, member -> member.peerUrl("http://same:1"))
                     .start())
-        .hasMessage("two members have the same peer URL");
+        .hasMessage(
+            "two members have the same peer URL; give each member its own name and peer URL");
   }
 
   @Test

@@ -109,7 +109,9 @@ class CompanionClusterTest {
       cluster.member(0).restart();
 
       assertThatThrownBy(() -> cluster.awaitReady(SHORT))
-          .hasMessageStartingWith("no cluster that is ready within PT0.5S: [m0: ")
+          .hasMessageStartingWith(
+              "timed out after 500 ms while waiting for the cluster to become ready;"
+                  + " member states: [m0: ")
           .hasMessageContaining("leads=false")
           .hasMessageEndingWith("m1 is down, m2 is down]");
     }

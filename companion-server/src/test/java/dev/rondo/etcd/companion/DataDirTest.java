@@ -164,18 +164,21 @@ class DataDirTest {
   void refusesAnotherNumberOfMembers() {
     builder().start().close();
 
-    assertRefused(builder().members(3), "it was created for 1 member, not for 3");
+    assertRefused(
+        builder().members(3),
+        "it was created for 1 member, not for 3; start with the original number of members, or use"
+            + " another directory");
     builder().start().close();
   }
 
   @Test
   void refusesASecondClusterAndThenStillASecondProcess() {
     try (var unused = builder().start()) {
-      assertRefused(builder(), "another cluster of this process uses it");
+      assertRefused(builder(), "another cluster in this process is using it");
 
       assertThatThrownBy(() -> new ClusterProcess(home, "dataDir=" + directory()).close())
           .hasMessageContaining(
-              directory() + ": process " + ProcessHandle.current().pid() + " uses it");
+              directory() + ": process " + ProcessHandle.current().pid() + " is using it");
     }
   }
 

@@ -86,7 +86,7 @@ class FrontSettingsTest {
 
       assertThatThrownBy(builder::start)
           .isInstanceOf(IllegalStateException.class)
-          .hasMessageStartingWith("the front REQUESTS does not support TLS");
+          .hasMessageStartingWith("CompanionFront.REQUESTS does not support TLS");
       assertThat(directory).isEmptyDirectory();
     }
   }
@@ -98,7 +98,8 @@ class FrontSettingsTest {
       builder.dataDir(directory).members(3).front(CONNECTIONS, taken.getLocalPort());
 
       assertThatThrownBy(builder::start)
-          .hasMessageStartingWith("the front cannot listen on 127.0.0.1:" + taken.getLocalPort());
+          .hasMessageStartingWith(
+              "the front (load balancer) cannot listen on 127.0.0.1:" + taken.getLocalPort());
       builder.members(1).front(CONNECTIONS).start().close();
     }
   }
@@ -109,9 +110,10 @@ class FrontSettingsTest {
       int port = own.getLocalPort();
       builder.front(CONNECTIONS, port).member(0, member -> member.listen("127.0.0.1", port));
 
-      assertThatThrownBy(builder::start).hasMessageEndingWith("the settings name this port twice");
+      assertThatThrownBy(builder::start)
+          .hasMessageEndingWith("this port is configured more than once");
       assertThatThrownBy(() -> builder.front(REQUESTS, 65_536))
-          .hasMessage("port must be 0 to 65535, was 65536");
+          .hasMessage("port must be 0 to 65535, but was 65536");
     }
   }
 

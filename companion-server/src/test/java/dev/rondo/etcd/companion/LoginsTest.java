@@ -72,11 +72,11 @@ class LoginsTest {
   @Test
   void usersThatCannotBeAreRefusedWithoutTheirPassword() {
     assertThatThrownBy(() -> withUsers().user("", "secret"))
-        .hasMessage("the name of a user must not be empty");
+        .hasMessage("a user name must not be empty");
     assertThatThrownBy(() -> withUsers().user("app", "secret"))
-        .hasMessage("there is a user app already");
+        .hasMessage("the user app has already been added");
     assertThatThrownBy(() -> CompanionCluster.builder().user("root", "secret", "a/"))
-        .hasMessage("root may use all keys, and takes no prefixes");
+        .hasMessage("prefixes cannot be given for the user root, who may access all keys");
   }
 
   @Test
@@ -220,7 +220,8 @@ class LoginsTest {
       var add = AuthUserAddRequest.newBuilder().setName("app").setHashedPassword("aGFzaA==");
       var change =
           AuthUserChangePasswordRequest.newBuilder().setName("app").setHashedPassword("aGFzaA==");
-      var refusal = "UNIMPLEMENTED: the companion takes no bcrypt hashes: send the password";
+      var refusal =
+          "UNIMPLEMENTED: the companion does not accept bcrypt hashes; send the password itself";
 
       assertThatThrownBy(() -> client.auth().userAdd(add.build())).hasMessage(refusal);
       assertThatThrownBy(() -> client.auth().userChangePassword(change.build()))

@@ -103,7 +103,7 @@ class MemberAddressesTest {
     assertThatThrownBy(() -> builder.member(0, member -> member.alsoListen("127.0.0.1:1")))
         .hasMessage("url must have the form http://host:port or https://host:port");
     assertThatThrownBy(builder.member(0, member -> member.alsoListen("https://127.0.0.1:0"))::start)
-        .hasMessage("m0 has an https URL, but the cluster has no TLS");
+        .hasMessage("m0 has an https URL, but the cluster has no TLS; call tls() on the builder");
   }
 
   private static List<String> urls(CompanionMember member) {

@@ -180,8 +180,8 @@ class RequestLimitsTest {
     var builder = CompanionCluster.builder();
 
     assertThatThrownBy(() -> builder.maxRequestBytes(33_554_433))
-        .hasMessage("maxRequestBytes must be 1 to 33554432, was 33554433");
+        .hasMessage("maxRequestBytes must be 1 to 33554432, but was 33554433");
     assertThatThrownBy(() -> builder.maxTxnOps(0))
-        .hasMessage("maxTxnOps must be at least 1, was 0");
+        .hasMessage("maxTxnOps must be at least 1, but was 0");
   }
 }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.companion.activity.ClusterEvent;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
 import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.companion.auth.Caller;
+import dev.rondo.etcd.companion.text.UnitText;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -219,7 +220,8 @@ class SlowMemberTest {
         new Duration[] {LATE.negated(), Duration.ZERO, Duration.ofSeconds(Long.MAX_VALUE)}) {
       assertThatThrownBy(() -> member.slowDown(delay))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("delay must be positive and at most PT1H, was " + delay);
+          .hasMessage(
+              "delay must be positive and at most 1 h, but was " + UnitText.duration(delay));
     }
     assertThatThrownBy(() -> member.slowDown(null))
         .isInstanceOf(NullPointerException.class)

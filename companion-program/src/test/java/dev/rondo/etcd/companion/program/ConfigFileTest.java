@@ -94,7 +94,9 @@ class ConfigFileTest {
     assertThat(invocation.parse().logLevel()).isEqualTo(LogLevel.INFO);
     assertThat(invocation.drillSettings().orElseThrow().clients()).isEqualTo(7);
     assertThat(invocation.warnings())
-        .containsExactly("--log-level is ignored: as in etcd, --config-file replaces it");
+        .containsExactly(
+            "--log-level is ignored because --config-file is set, as in etcd; set it in the file"
+                + " instead");
   }
 
   @Test
@@ -107,7 +109,8 @@ class ConfigFileTest {
     assertThat(invocation.warnings())
         .containsExactly(
             "nmae in the config file is ignored: there is no such key",
-            "cert-file in the config file is ignored: it belongs below client-transport-security",
+            "cert-file in the config file is ignored: it must be nested under"
+                + " client-transport-security",
             "help in the config file is ignored: there is no such key",
             "client-transport-security.name in the config file is ignored: there is no such key");
   }
@@ -125,7 +128,7 @@ class ConfigFileTest {
       name: 010                                     | name in the config file must be in quotes
       name: {a: secret}                             | name in the config file must be a single value
       log-outputs: &itself [[*itself]]              | must be a single value
-      client-transport-security: secret             | must have keys below it
+      client-transport-security: secret             | must contain nested keys
       snapshot-count: many                          | '--snapshot-count'
       client-transport-security: {auto-tls: yes}    | --auto-tls is refused
       client-transport-security: {cert-file: a.pem} | --cert-file needs --key-file

@@ -39,15 +39,15 @@ class DrillFlagsTest {
           """
       drill --faults=fire   | must be one of [follower-killed, leader-killed,
       drill --faults=,      | --faults
-      drill --members=2     | a drill needs at least 3 members, was 2
+      drill --members=2     | a drill needs at least 3 members, but --members was 2
       drill --length=0s     | --length must be positive
       drill --limit=0s      | --limit must be positive
       drill --wait=0s       | --wait must be positive
       drill --limit=5       | must be a duration such as 5s
-      drill --max-failed=-1 | --max-failed must be at least 0, was -1
-      drill --max-slow=-1   | --max-slow must be from 0 to 100, was -1
-      drill --max-slow=101  | --max-slow must be from 0 to 100, was 101
-      drill --clients=0     | --clients must be at least 1, was 0
+      drill --max-failed=-1 | --max-failed must be at least 0, but was -1
+      drill --max-slow=-1   | --max-slow must be from 0 to 100, but was -1
+      drill --max-slow=101  | --max-slow must be from 0 to 100, but was 101
+      drill --clients=0     | --clients must be at least 1, but was 0
       --limit=5s            | unknown flag --limit
       """)
   void badFlagsAreRefused(String arguments, String reason) {

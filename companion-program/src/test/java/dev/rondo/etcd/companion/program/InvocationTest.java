@@ -21,9 +21,9 @@ class InvocationTest {
           """
       --no-such-flag=secret                      | unknown flag --no-such-flag
       --members=ten                              | Invalid value for option '--members'
-      --members=10                               | members must be 1 to 9, was 10
+      --members=10                               | members must be 1 to 9, but was 10
       --data-dir                                 | Missing required parameter
-      --unsafe-no-fsync=maybe                    | must be true or false, was maybe
+      --unsafe-no-fsync=maybe                    | must be true or false, but was maybe
       --log-level=loud                           | Invalid value for option '--log-level'
       --listen-client-urls=http://a:1/v3         | --listen-client-urls takes URLs without a path
       --advertise-client-urls=http://a:1/        | --advertise-client-urls takes URLs without a path
@@ -43,28 +43,28 @@ class InvocationTest {
       --snapshot-count=-1                        | must be at least 1
       --election-timeout=100                     | heartbeat must be at most half
       --watch-progress-notify-interval=5         | must be a duration such as 5s
-      --auto-compaction-retention=1d             | must be hours or a time such as 30m, was 1d
+      --auto-compaction-retention=1d             | must be a number of hours or a duration such as 30m, but was 1d
       --auto-compaction-mode=revision --auto-compaction-retention=1h | must be a number of revisions
-      --initial-cluster=a=http://a:1,b=http://b:1 | --members 3 starts three
+      --initial-cluster=a=http://a:1,b=http://b:1 | use --members to set their number
       --initial-cluster-state existing           | --initial-cluster-state is refused
       --console-port=65536                       | port must be 0 to 65535
       --console-token=secret                     | --console-token needs --console-port
-      --console-port=0 --console-token=secret#   | token must be 1 to 200 of the characters
+      --console-port=0 --console-token=secret#   | token must be 1 to 200 characters from
       --front=dns                                | Invalid value for option '--front'
       --front                                    | Missing required parameter
       --front-port=0                             | --front-port needs --front
       --front=requests --front-port=65536        | --front-port: port must be 0 to 65535
       --front=requests --cert-file=a.pem         | --front=requests does not support TLS
       --auto-tls                                 | --auto-tls is refused
-      --max-txn-ops=0                            | --max-txn-ops must be at least 1, was 0
-      --max-request-bytes=-1                     | --max-request-bytes must be at least 1, was -1
+      --max-txn-ops=0                            | --max-txn-ops must be at least 1, but was 0
+      --max-request-bytes=-1                     | --max-request-bytes must be at least 1, but was -1
       --auth-token=jwt,priv-key=secret           | --auth-token=jwt is refused
       --auth-token=secret                        | --auth-token must be simple
       --auth-rules=3.6                           | --auth-rules must be 3.5 or 3.7
-      --auth-token-ttl=-1                        | --auth-token-ttl must be at least 0, was -1
+      --auth-token-ttl=-1                        | --auth-token-ttl must be at least 0, but was -1
       --config-file                              | --config-file needs a value
       --cert-file=a.pem --cipher-suites=A        | --cipher-suites is refused
-      --initial-cluster=a=http://a:1,,b=http://b:1, | --members 3 starts three
+      --initial-cluster=a=http://a:1,,b=http://b:1, | use --members to set their number
       """)
   void refusesWithTheReason(String arguments, String reason) {
     assertThatThrownBy(() -> invocation(arguments, Map.of()).parse().cluster())
@@ -160,7 +160,7 @@ class InvocationTest {
     assertThat(invocation.warnings())
         .containsExactly("the variable ETCD_VERSION is ignored: there is no such setting");
     assertThat(invocation.explain(new IllegalArgumentException("no")))
-        .endsWith("These variables set flags too: ETCD_NAME.");
+        .endsWith("These environment variables also set flags: ETCD_NAME.");
   }
 
   @ParameterizedTest

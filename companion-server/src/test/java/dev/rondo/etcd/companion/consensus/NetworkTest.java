@@ -58,7 +58,7 @@ final class NetworkTest {
 
     assertThatThrownBy(() -> get(call()))
         .isInstanceOf(NotDeliveredException.class)
-        .hasMessage("nothing passes 1 -> 2");
+        .hasMessage("the request was not delivered on the link 1 -> 2");
     assertThat(callee.calls).hasValue(0);
   }
 

@@ -31,13 +31,13 @@ class ConsoleRefusalsTest {
       delimiter = '|',
       textBlock =
           """
-      POST /members/m7/kill                     | 404 | there are leader, follower, m0
-      POST /members/%zz/kill                    | 400 | malformed
-      POST /members/m0/explode                  | 404 | there are kill, restart
+      POST /members/m7/kill                     | 404 | use one of: leader, follower, m0
+      POST /members/%zz/kill                    | 400 | invalid percent-encoding
+      POST /members/m0/explode                  | 404 | use one of: kill, restart
       POST /members/follower/kill               | 409 | no follower at this moment
       POST /members/m0/resume                   | 409 | m0 is not paused
       POST /members/m0/heal                     | 409 | neither isolated nor delayed
-      POST /members/leader/lead                 | 409 | m0 leads already
+      POST /members/leader/lead                 | 409 | m0 is already the leader
       POST /members/m0/pause?millis=5           | 400 | pause takes no parameters
       POST /members/m0/delay                    | 400 | from 1 to 60000
       POST /members/m0/delay?millis=-1          | 400 | from 1 to 60000
@@ -101,7 +101,7 @@ class ConsoleRefusalsTest {
       assertThat(ConsoleClient.frames(viewers.get(i))).hasNext();
     }
 
-    assertThat(console.call("GET /events")).startsWith("503").contains("close one");
+    assertThat(console.call("GET /events")).startsWith("503").contains("close another console tab");
 
     for (var viewer : viewers) {
       viewer.close();

@@ -147,7 +147,8 @@ final class DamagedFilesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "format=3, format=4, 'it has format 4, and this version of the companion reads formats 1 to 3'",
+    "format=3, format=4, 'it has storage format 4, but this version of the companion reads only"
+        + " formats 1 to 3'",
     "format=3, format=1, companion.properties is damaged",
     "founders=1, founders=2, companion.properties is damaged",
     "entries=5, entries=4, companion.properties is damaged"

@@ -36,7 +36,10 @@ final class OlderFormatTest {
   void aDirectoryThatIsRefusedKeepsItsFormat() throws IOException {
     var disk = stoppedInFormat1(3);
 
-    assertThatThrownBy(() -> openForTwo(disk)).hasMessageEndingWith("1 member, not for 2");
+    assertThatThrownBy(() -> openForTwo(disk))
+        .hasMessageEndingWith(
+            "1 member, not for 2; start with the original number of members, or use another"
+                + " directory");
 
     assertThat(identity(disk)).isEqualTo(IDENTITY);
   }

@@ -118,6 +118,6 @@ class SavedStateTest {
 
     assertThatThrownBy(() -> other.machine.load(50, 4, garbage))
         .isInstanceOf(IOException.class)
-        .hasMessage("not a saved state");
+        .hasMessage("the data is not a snapshot of a member's state");
   }
 }

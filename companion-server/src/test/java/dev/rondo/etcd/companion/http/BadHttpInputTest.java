@@ -99,7 +99,7 @@ class BadHttpInputTest {
   void refusesAHundredMegabytesBeforeTheyAreSent() throws IOException {
     assertThat(exchange(PUT + "Content-Length: 100000000\r\n\r\n"))
         .startsWith("HTTP/1.1 413")
-        .contains("the request body is larger than 4194304 bytes");
+        .contains("the request body is larger than 4 MiB");
   }
 
   @Test
@@ -114,10 +114,8 @@ class BadHttpInputTest {
   void refusesARequestLineOrHeadersWithoutEnd() throws IOException {
     var endless = "a".repeat(100_000);
 
-    assertThat(exchange("GET /" + endless))
-        .endsWith("the request line is longer than 16384 bytes\n");
-    assertThat(exchange(PUT + "a: " + endless))
-        .endsWith("the headers are longer than 16384 bytes\n");
+    assertThat(exchange("GET /" + endless)).endsWith("the request line is longer than 16 KiB\n");
+    assertThat(exchange(PUT + "a: " + endless)).endsWith("the headers are longer than 16 KiB\n");
   }
 
   @Test

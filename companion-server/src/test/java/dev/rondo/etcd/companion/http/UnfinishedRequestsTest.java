@@ -35,8 +35,9 @@ class UnfinishedRequestsTest {
           var stalled2 = begin(running, Version.HTTP_2)) {
         assertThat(stalled1.response())
             .startsWith("HTTP/1.1 408")
-            .endsWith("the request body did not end within 10 s\n");
-        assertThat(stalled2.response()).isEqualTo("the request body did not end within 10 s\n");
+            .endsWith("the request body did not arrive completely within 10 s\n");
+        assertThat(stalled2.response())
+            .isEqualTo("the request body did not arrive completely within 10 s\n");
       }
 
       paused.member(0).resume();

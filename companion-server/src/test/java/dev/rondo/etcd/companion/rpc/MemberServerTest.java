@@ -247,7 +247,7 @@ class MemberServerTest {
   void saysThatADeadServerCannotBePaused() {
     ours.server.kill();
     ours.server.kill();
-    var dead = "the server of 127.0.0.1:" + ours.port() + " does not run";
+    var dead = "the server at 127.0.0.1:" + ours.port() + " is not running";
 
     assertThatThrownBy(ours.server::pause).hasMessage(dead);
     assertThatThrownBy(ours.server::resume).hasMessage(dead);
@@ -257,7 +257,7 @@ class MemberServerTest {
   @Test
   void saysThatItRunsAlready() {
     assertThatThrownBy(() -> ours.begin())
-        .hasMessage("the server of 127.0.0.1:" + ours.port() + " runs already");
+        .hasMessage("the server at 127.0.0.1:" + ours.port() + " is already running");
   }
 
   private static ListenableFuture<PutResponse> put(Channel channel) {

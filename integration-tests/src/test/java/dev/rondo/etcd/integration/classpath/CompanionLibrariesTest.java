@@ -96,7 +96,7 @@ class CompanionLibrariesTest {
 
     assertThat(run(classPath, CompanionFaultsProgram.class))
         .contains("IllegalStateException: the companion cannot run with these libraries")
-        .contains("it needs Apache Ratis " + version("ratis", "<properties>") + ", and found ")
+        .contains("it needs Apache Ratis " + version("ratis", "<properties>") + ", but found ")
         .contains("ratis-server-3.2.1.jar")
         .doesNotContain("it needs gRPC");
   }
@@ -108,7 +108,7 @@ class CompanionLibrariesTest {
       var classPath = classPaths.of(host, List.of("rondo-companion-server"), Resolution.MAVEN_LAST);
 
       assertThat(run(classPath, CompanionFaultsProgram.class))
-          .contains("it needs gRPC " + version("grpc", "<id>oldest</id>") + " or newer, and found ")
+          .contains("it needs gRPC " + version("grpc", "<id>oldest</id>") + " or newer, but found ")
           .contains("dev.rondo:rondo-libraries-bom")
           .doesNotContain("it needs Apache Ratis");
     }
@@ -124,7 +124,7 @@ class CompanionLibrariesTest {
               Resolution.MAVEN_LAST);
 
       assertThat(run(classPath, CompanionFaultsProgram.class))
-          .contains("it needs Netty 4.1.110 or newer, and found netty-common-4.1.86.Final.jar");
+          .contains("it needs Netty 4.1.110 or newer, but found netty-common-4.1.86.Final.jar");
     }
   }
 

@@ -245,7 +245,7 @@ class JoiningTest {
     var journal = folder.resolve("journal");
     cluster.writeLog(journal);
     return Files.readAllLines(journal).stream()
-        .filter(line -> line.endsWith(member.name() + " took over the leader's snapshot"))
+        .filter(line -> line.endsWith(member.name() + " installed a snapshot from the leader"))
         .count();
   }
 

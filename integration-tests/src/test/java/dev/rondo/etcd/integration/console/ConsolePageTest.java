@@ -147,7 +147,7 @@ class ConsolePageTest {
       checkMarkupIsText();
 
       click(0, "kill");
-      awaitText("Refused: the token is wrong; the right one is in the line \"console\"");
+      awaitText("Refused: the token is wrong; use the token that you set with --console-token");
       awaitText("--console-token");
       awaitText("after #token= in the address");
       assertThat(browser.evaluate(inView("#notice"))).isEqualTo("true");

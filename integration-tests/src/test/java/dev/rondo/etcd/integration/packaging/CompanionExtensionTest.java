@@ -79,7 +79,8 @@ class CompanionExtensionTest {
 
     assertThatThrownBy(unused::cluster)
         .hasMessage(
-            "no test is running: register this with @RegisterExtension, and ask within a test");
+            "the cluster is not running; register the CompanionExtension with @RegisterExtension,"
+                + " and use it only while a test is running");
   }
 
   @Test

@@ -41,7 +41,7 @@ class DrillTest {
       assertThat(load.successes()).isPositive();
       assertThat(drill.output().lines().filter(line -> line.contains(" 1  pass "))).hasSize(8);
       assertThat(drill.output())
-          .contains("may pass by waiting", "The server sees attempts.")
+          .contains("may pass by waiting", "The drill counts attempts at the server.")
           .endsWith("PASSED\n");
     }
   }
@@ -64,7 +64,7 @@ class DrillTest {
       assertThat(drill.exitCode()).as(drill.output()).isZero();
 
       assertThat(load.successes()).isPositive();
-      assertThat(drill.output()).contains("the address of the front").endsWith("PASSED\n");
+      assertThat(drill.output()).contains("only at the load balancer").endsWith("PASSED\n");
     }
   }
 
@@ -158,7 +158,7 @@ class DrillTest {
   void aDrillWithoutAClientDoesNotPass() throws Exception {
     try (var drill = ServerProcess.start("drill", "--wait=10ms")) {
       assertThat(drill.exitCode()).isEqualTo(5);
-      assertThat(drill.output()).contains("error: 0 of 1 clients kept calling");
+      assertThat(drill.output()).contains("error: only 0 of 1 clients sent requests steadily");
     }
   }
 }

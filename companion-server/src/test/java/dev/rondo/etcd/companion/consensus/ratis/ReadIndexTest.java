@@ -69,7 +69,7 @@ final class ReadIndexTest {
       assertThat(cluster.member(old).isLeader()).isTrue();
       assertThatThrownBy(() -> get(cluster.member(old).readIndex()))
           .isInstanceOf(NotConfirmedException.class)
-          .hasMessage("no majority confirms the leadership");
+          .hasMessage("no majority has confirmed that this member is still the leader");
     }
   }
 
