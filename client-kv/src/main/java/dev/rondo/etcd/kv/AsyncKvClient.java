@@ -121,7 +121,8 @@ public class AsyncKvClient {
   public CompletableFuture<Optional<KeyValue>> get(Bytes key, Consumer<GetOptions> options) {
     ChosenGet chosen = GetOptions.chosen(options);
     if (chosen.request().getCountOnly()) {
-      throw new IllegalArgumentException("countOnly needs a range, was used with a single key");
+      throw new IllegalArgumentException(
+          "countOnly cannot be used when reading a single key. Pass a KeyRange instead");
     }
     return get(KeyRange.key(key), chosen, results::first);
   }
@@ -510,10 +511,12 @@ public class AsyncKvClient {
     requireNonNull(revision, "revision");
     requireNonNull(options, "options");
     if (!guards.isEmpty()) {
-      throw new UnsupportedOperationException("a compaction cannot be guarded");
+      throw new UnsupportedOperationException(
+          "compact cannot be called on a guarded client, because etcd has no conditional"
+              + " compaction. Use a client without guards");
     }
     if (revision.equals(Revision.NONE)) {
-      throw new IllegalArgumentException("revision must be at least 1, was 0");
+      throw new IllegalArgumentException("revision must be at least 1, but was 0");
     }
     CompactionRequest request =
         CompactionRequest.newBuilder()

@@ -130,7 +130,7 @@ public class AsyncTypedKv<T> {
   /** See {@link TypedKv#pageAfter}. */
   public CompletableFuture<TypedPage<T>> pageAfter(String key, int limit) {
     if (limit < 1) {
-      throw new IllegalArgumentException("limit must be at least 1, was " + limit);
+      throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
     Bytes after = Objects.requireNonNull(key, "key").isEmpty() ? keys.prefix() : keys.key(key);
     return decode(

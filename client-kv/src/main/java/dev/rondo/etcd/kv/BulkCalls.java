@@ -49,11 +49,13 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
     ChosenPut chosen = PutOptions.chosen(options);
     if (chosen.ttlSeconds() != 0) {
       throw new IllegalArgumentException(
-          "putAll grants no lease, was given ttl (grant a lease that outlasts the call, and pass it"
-              + " with lease)");
+          "putAll does not accept ttl, because it does not grant leases. Grant a lease that"
+              + " outlasts the call, and pass it with lease(...)");
     }
     if (chosen.request().getPrevKv()) {
-      throw new IllegalArgumentException("putAll returns no previous values, was given prevKv");
+      throw new IllegalArgumentException(
+          "putAll does not accept prevKv, because it does not return previous values."
+              + " Use put or txn instead");
     }
     checkEarly(
         entries,

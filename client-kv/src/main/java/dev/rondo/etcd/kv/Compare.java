@@ -257,7 +257,7 @@ public sealed interface Compare {
     /** Checks that the version is not negative. */
     public Version {
       if (version < 0) {
-        throw new IllegalArgumentException("version must be at least 0, was " + version);
+        throw new IllegalArgumentException("version must be at least 0, but was " + version);
       }
     }
   }

@@ -77,12 +77,12 @@ public final class GetOptions {
     RangeRequest request = get.request.build();
     if (!get.after.isEmpty() && request.getSortTarget() != RangeRequest.SortTarget.KEY) {
       throw new IllegalArgumentException(
-          "after needs the order of keys, was with a sort by " + request.getSortTarget());
+          "after(...) requires sorting by KEY, but the sort target was " + request.getSortTarget());
     }
     if (request.getCountOnly() && hasBounds(request)) {
       throw new IllegalArgumentException(
-          "countOnly must come without bounds of mod and create revisions,"
-              + " because etcd counts the whole range, was with some");
+          "countOnly cannot be combined with revision filters,"
+              + " because etcd always counts the whole range");
     }
     return new ChosenGet(request, get.after);
   }
@@ -101,7 +101,7 @@ public final class GetOptions {
    */
   public GetOptions limit(long limit) {
     if (limit < 0) {
-      throw new IllegalArgumentException("limit must be at least 0, was " + limit);
+      throw new IllegalArgumentException("limit must be at least 0, but was " + limit);
     }
     request.setLimit(limit);
     return this;

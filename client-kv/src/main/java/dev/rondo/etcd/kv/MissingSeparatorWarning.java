@@ -16,9 +16,9 @@ final class MissingSeparatorWarning {
   void logOnce() {
     if (isLogged.compareAndSet(false, true)) {
       log.warn(
-          "a range is deleted in a namespace whose prefix ends without a separator, at {}: such a"
-              + " namespace includes those with longer prefixes, as \"app1\" includes \"app10\";"
-              + " end the prefix with \"/\"",
+          "deleting a range in a namespace whose prefix does not end with a separator, at {}: this"
+              + " can also delete keys of other namespaces, because a prefix such as \"app1\""
+              + " also matches \"app10\". End the prefix with \"/\"",
           caller());
     }
   }
@@ -28,7 +28,7 @@ final class MissingSeparatorWarning {
     return StackWalker.getInstance()
         .walk(frames -> frames.filter(frame -> isOfApplication(frame.getClassName())).findFirst())
         .map(Object::toString)
-        .orElse("an unknown line");
+        .orElse("an unknown location");
   }
 
   private static boolean isOfApplication(String className) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.internal.Ttls;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.wire.PutRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class PutOptions {
         set.add("lease=" + LeaseId.of(request.getLease()));
       }
       if (ttlSeconds != 0) {
-        set.add("ttl=" + Duration.ofSeconds(ttlSeconds));
+        set.add("ttl=" + DurationText.of(Duration.ofSeconds(ttlSeconds)));
       }
       if (request.getPrevKv()) {
         set.add("prevKv");
@@ -58,8 +59,8 @@ public final class PutOptions {
     requireNonNull(options, "options").accept(put);
     if (put.ttlSeconds != 0 && (put.request.getLease() != 0 || put.request.getIgnoreLease())) {
       throw new IllegalArgumentException(
-          "ttl must come without lease and ignoreLease, because it gives the key a new lease,"
-              + " was with one of them");
+          "ttl cannot be combined with lease or ignoreLease,"
+              + " because ttl attaches the key to a new lease");
     }
     return put.chosen();
   }

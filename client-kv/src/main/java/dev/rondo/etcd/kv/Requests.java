@@ -87,7 +87,7 @@ final class Requests {
   /** Checks a key to put. In a namespace, etcd would not notice that it is empty. */
   static void requireNotEmpty(Bytes key) {
     if (requireNonNull(key, "key").isEmpty()) {
-      throw new IllegalArgumentException("a key must have at least one byte, was empty");
+      throw new IllegalArgumentException("a key must not be empty");
     }
   }
 

@@ -126,7 +126,7 @@ final class Results {
       return new ConditionalPutResult(header, true, Optional.empty());
     }
     if (response.getResponsesCount() == 0 || !response.getResponses(0).hasResponseRange()) {
-      throw MalformedResponse.exception(TXN, "the response to a get has another type");
+      throw MalformedResponse.exception(TXN, "the response does not contain the result of the get");
     }
     return new ConditionalPutResult(
         header, false, first(response.getResponses(0).getResponseRange(), TXN));

@@ -21,7 +21,7 @@ public final class ScanOptions {
    */
   public ScanOptions pageSize(int pageSize) {
     if (pageSize < 1) {
-      throw new IllegalArgumentException("pageSize must be at least 1, was " + pageSize);
+      throw new IllegalArgumentException("pageSize must be at least 1, but was " + pageSize);
     }
     this.pageSize = pageSize;
     return this;

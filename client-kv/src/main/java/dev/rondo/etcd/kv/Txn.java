@@ -68,7 +68,7 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
   void requireNotEmpty() {
     if (compares.isEmpty() && success.isEmpty() && failure.isEmpty()) {
       throw new IllegalArgumentException(
-          "a transaction must have at least one comparison or operation, was empty");
+          "a transaction must have at least one comparison or operation");
     }
   }
 }

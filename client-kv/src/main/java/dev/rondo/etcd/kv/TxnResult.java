@@ -50,12 +50,12 @@ public record TxnResult(ResponseHeader header, boolean succeeded, List<OpResult>
     OpResult result = results.get(index);
     if (!type.isInstance(result)) {
       throw new IllegalStateException(
-          "result %d of %s must be a %s, was a %s"
+          "result %d of the %s branch is a %s, not a %s. Check succeeded() and the index"
               .formatted(
                   index,
                   succeeded ? "then" : "orElse",
-                  type.getSimpleName(),
-                  result.getClass().getSimpleName()));
+                  result.getClass().getSimpleName(),
+                  type.getSimpleName()));
     }
     return type.cast(result);
   }

@@ -75,7 +75,9 @@ final class ExactlyOnceWrite {
       return;
     }
     caller.then(
-        caller.untilDeadline(pool.acquire(), "all " + SlotPool.MAX_SLOTS + " slots were in use"),
+        caller.untilDeadline(
+            pool.acquire(),
+            "all " + SlotPool.MAX_SLOTS + " slots were in use by other exactly-once writes"),
         this::prepare,
         caller::fail);
   }
@@ -89,9 +91,9 @@ final class ExactlyOnceWrite {
           slot,
           caller.notApplied(
               Code.TOO_MANY_OPS,
-              "with its slot, the transaction counts "
+              "including the operations that exactlyOnce adds, the transaction has "
                   + size
-                  + " operations, and maxTxnOps is "
+                  + " operations, but maxTxnOps is "
                   + maxSize
                   + ". Split it, or send it without exactlyOnce"));
     } else if (caller.isDone() || pool.isClosed()) {
@@ -132,7 +134,7 @@ final class ExactlyOnceWrite {
     }
     String about =
         hasCode(failure, Code.PERMISSION_DENIED)
-            ? "exactlyOnce writes keys below the slotPrefix: "
+            ? "exactlyOnce needs permission for its helper keys under the slotPrefix: "
             : "";
     notApplied(slot, caller.notApplied(about, failure));
   }
@@ -169,7 +171,9 @@ final class ExactlyOnceWrite {
             appliedEarlier(reading);
           };
       case UNCHANGED -> throw guards.refusal(operation);
-      case VOID, LOST -> throw caller.notApplied(Code.SLOT_LOST, "its slot is lost");
+      case VOID, LOST ->
+          throw caller.notApplied(
+              Code.SLOT_LOST, "the write's slot (the helper key for exactlyOnce) was lost");
     };
   }
 
@@ -234,8 +238,10 @@ final class ExactlyOnceWrite {
           caller.fail(
               pastUnknown(
                   pool.isClosed()
-                      ? "the client was closed, which deleted its slot"
-                      : "its slot is lost, and the past of the slot could not be read",
+                      ? "the client was closed, which deleted the write's slot"
+                          + " (the helper key for exactlyOnce)"
+                      : "the write's slot (the helper key for exactlyOnce) was lost,"
+                          + " and the slot's history could not be read",
                   failure));
         });
   }
@@ -248,7 +254,10 @@ final class ExactlyOnceWrite {
     } else if (found.state() == SlotState.LOST && last.outcome() == WriteOutcome.UNKNOWN) {
       pool.release(next);
       caller.fail(
-          pastUnknown("its slot was deleted and compacted while a response was missing", last));
+          pastUnknown(
+              "an attempt got no response, and the write's slot (the helper key for exactlyOnce)"
+                  + " has been deleted and compacted",
+              last));
     } else if (last.code() == Code.SLOT_LOST) {
       prepare(next);
     } else {
@@ -259,7 +268,8 @@ final class ExactlyOnceWrite {
   private EtcdException pastUnknown(String why, Throwable cause) {
     String detail =
         why
-            + ". The write may have been applied, but cannot be applied any more: read the keys to find out";
+            + ". The write may have been applied already, but cannot be applied later:"
+            + " read the keys to find out";
     return EtcdException.of(Code.SLOT_LOST, WriteOutcome.UNKNOWN, operation, detail, cause);
   }
 

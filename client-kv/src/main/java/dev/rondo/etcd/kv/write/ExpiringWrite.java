@@ -126,7 +126,7 @@ public final class ExpiringWrite {
             return;
           }
           grants.subList(0, isNotApplied(failure) ? index : index + 1).forEach(this::release);
-          caller.fail(caller.notApplied("no lease was granted for the ttl: ", failure));
+          caller.fail(caller.notApplied("cannot grant a lease for the ttl option: ", failure));
         });
   }
 

@@ -77,8 +77,8 @@ public final class OpenEndedDeleteCheck {
             Code.DUPLICATE_KEY,
             WriteOutcome.NOT_APPLIED,
             "txn",
-            "not sent, for it deletes a range without end that holds a key which it also puts, and"
-                + " etcd may fail for good on that",
+            "transaction not sent: it puts a key inside an open-ended range that it also deletes,"
+                + " which can crash etcd. Use two transactions",
             null);
       }
       all = all.and(next);

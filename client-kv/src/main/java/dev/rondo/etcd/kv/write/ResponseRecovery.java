@@ -62,7 +62,7 @@ final class ResponseRecovery {
   CompletableFuture<TxnResponse> start() {
     if (branch.stream().anyMatch(RequestOp::hasRequestTxn)) {
       return CompletableFuture.failedFuture(
-          lost("a nested transaction leaves no mark of its branch", null));
+          lost("the client cannot tell which branch of a nested transaction ran", null));
     }
     List<CompletableFuture<ResponseOp.Builder>> results =
         IntStream.range(0, branch.size()).mapToObj(this::result).toList();
@@ -138,7 +138,10 @@ final class ResponseRecovery {
     }
     return overlaps(range, later)
         ? CompletableFuture.failedFuture(
-            lost("a get between two writes to its range saw a state that no revision has", null))
+            lost(
+                "the transaction read a range between two writes to that range,"
+                    + " and etcd's history does not contain that intermediate state",
+                null))
         : read(range, revision);
   }
 
@@ -163,7 +166,7 @@ final class ResponseRecovery {
   /** A restored store may have reached the same revisions again, with other keys. */
   private RangeResponse requireSameStore(RangeResponse response) {
     if (calls.history().latest().epoch() != epoch) {
-      throw lost("the store was restored from a backup meanwhile", null);
+      throw lost("etcd was restored from a backup during the call", null);
     }
     return response;
   }

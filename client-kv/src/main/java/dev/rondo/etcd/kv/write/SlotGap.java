@@ -38,7 +38,9 @@ record SlotGap(KeyRange slots) {
     for (RequestOp op : branch) {
       if (op.hasRequestPut() && slots.contains(Wire.bytes(op.getRequestPut().getKey()))) {
         throw new IllegalArgumentException(
-            "a key must not begin with the slotPrefix " + slots.start().utf8());
+            "a key must not begin with the slotPrefix "
+                + slots.start().utf8()
+                + ", which is reserved for exactly-once writes");
       }
       switch (op.getRequestCase()) {
         case REQUEST_DELETE_RANGE ->

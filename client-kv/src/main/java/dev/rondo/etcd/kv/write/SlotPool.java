@@ -230,7 +230,10 @@ final class SlotPool implements BeforeClose {
     calls.scheduler().closeWait().await(revoked, CloseWait.AT_CLIENT_CLOSE);
     if (!revoked.isDone() || revoked.isCompletedExceptionally()) {
       Throwable failure = revoked.handle((done, why) -> why).getNow(null);
-      log.debug("the slots stay until their lease expires", failure);
+      log.debug(
+          "could not delete the slots of exactly-once writes while closing;"
+              + " they remain in etcd until their lease expires",
+          failure);
     }
   }
 

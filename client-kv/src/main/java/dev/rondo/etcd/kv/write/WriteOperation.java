@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -127,7 +128,9 @@ final class WriteOperation<T> extends OperationFuture<T> {
             step.completeExceptionally(
                 notApplied(
                     Code.DEADLINE_EXCEEDED,
-                    calls.withReason(reason + " for " + calls.settings().callersTimeout(), null)));
+                    calls.withReason(
+                        reason + " for " + DurationText.of(calls.settings().callersTimeout()),
+                        null)));
     deadline.unlessDone(step, timeOut);
     return step(step);
   }

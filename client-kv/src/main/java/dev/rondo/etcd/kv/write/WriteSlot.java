@@ -122,7 +122,8 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
 
   private static RangeResponse lastGet(TxnResponse response) {
     if (response.getResponsesCount() == 0) {
-      throw MalformedResponse.exception("txn", "the response about a slot is missing");
+      throw MalformedResponse.exception(
+          "txn", "the response does not contain the result of reading the slot");
     }
     return response.getResponses(response.getResponsesCount() - 1).getResponseRange();
   }
