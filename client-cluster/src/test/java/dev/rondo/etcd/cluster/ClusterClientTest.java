@@ -215,7 +215,7 @@ class ClusterClientTest {
             () -> cluster.remove(MemberId.NONE))) {
       assertThatIllegalArgumentException()
           .isThrownBy(call::run)
-          .withMessage("member must be the id of a member, was 0");
+          .withMessage("member must be a valid member ID, but was 0");
     }
     assertThat(calls.made()).isEmpty();
   }

@@ -26,7 +26,7 @@ class PeerUrlRulesTest {
   void wantsAtLeastOne() {
     assertThatIllegalArgumentException()
         .isThrownBy(PeerUrlRules::checked)
-        .withMessage("a member must have at least one peer URL, was given none");
+        .withMessage("at least one peer URL is required");
   }
 
   @ParameterizedTest
@@ -46,7 +46,7 @@ class PeerUrlRulesTest {
   void saysWhichFormIsAllowedAndWhatWasSeen(String url) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(new URI(url)))
-        .withMessage("a peer URL must have the form http(s)://host:port, was \"" + url + '"');
+        .withMessage("a peer URL must have the form http(s)://host:port, but was \"" + url + '"');
   }
 
   @ParameterizedTest
@@ -55,7 +55,7 @@ class PeerUrlRulesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(URI.create("http://10.0.0.1:2380" + rest)))
         .withMessage(
-            "a peer URL must have no path, query or fragment, was \"http://10.0.0.1:2380"
+            "a peer URL must not have a path, query or fragment, but was \"http://10.0.0.1:2380"
                 + rest
                 + '"');
   }
@@ -70,7 +70,9 @@ class PeerUrlRulesTest {
   void refusesUserInfoWithoutRepeatingIt(String url) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(URI.create(url)))
-        .withMessage("a peer URL must have no user info, was \"http://***@10.0.0.1:2380\"");
+        .withMessage(
+            "a peer URL must not contain a user name or password,"
+                + " but was \"http://***@10.0.0.1:2380\"");
   }
 
   @ParameterizedTest

@@ -237,10 +237,10 @@ class AuthClientTest {
 
   @Test
   void aKindOfPermissionThatNobodyKnowsIsAMalformedAnswer() {
-    assertThatThrownBy(() -> Permissions.read(List.of(permission(7, "k", ""))))
+    assertThatThrownBy(() -> Permissions.fromWire(List.of(permission(7, "k", ""))))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.MALFORMED_RESPONSE))
-        .hasMessageContaining("unknown kind of permission, 7");
+        .hasMessageContaining("unknown permission type 7");
   }
 
   @Test
@@ -279,8 +279,8 @@ class AuthClientTest {
 
   @Test
   void refusesEmptyNamesAndPasswords() {
-    String user = "user must have at least one character, was empty";
-    String role = "role must have at least one character, was empty";
+    String user = "user must not be empty";
+    String role = "role must not be empty";
     String password = "password must have at least one character, was empty";
 
     assertIsRefused(user, () -> auth.addUser("", "x"));

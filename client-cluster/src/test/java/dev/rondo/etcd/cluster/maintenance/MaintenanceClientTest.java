@@ -196,6 +196,6 @@ class MaintenanceClientTest {
   void refusesToMoveTheLeaderToNobody() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> maintenance.async().moveLeader(MemberId.NONE))
-        .withMessage("target must be the id of a member, was 0");
+        .withMessage("target must be a valid member ID, but was 0");
   }
 }

@@ -192,7 +192,9 @@ class SnapshotDownloadTest {
     assertThat(failure.code()).isEqualTo(Code.MALFORMED_RESPONSE);
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure)
-        .hasMessageStartingWith("snapshot: the digest should be " + Bytes.of(sha256(DATA)).hex())
+        .hasMessageStartingWith(
+            "snapshot: the download is corrupt: its SHA-256 digest should be "
+                + Bytes.of(sha256(DATA)).hex())
         .hasMessageEndingWith("[endpoint http://10.0.0.1:2379, attempts 1]");
     assertThat(file).hasContent("earlier");
     assertNothingElseIsLeft();
@@ -206,9 +208,9 @@ class SnapshotDownloadTest {
     assertThat(failure.code()).isEqualTo(Code.MALFORMED_RESPONSE);
     assertThat(failure)
         .hasMessageStartingWith(
-            "snapshot: the server ended it after "
+            "snapshot: the download is incomplete: the server ended the stream after "
                 + size
-                + " bytes, which is not whole pages and a digest");
+                + " bytes, which is not a whole number of pages plus a digest");
     assertThat(file).doesNotExist();
     assertNothingElseIsLeft();
   }
@@ -289,7 +291,10 @@ class SnapshotDownloadTest {
     stream().deliver(piece(DATA, 0, 4096));
 
     assertThat(failureOf(snapshot, UncheckedIOException.class))
-        .hasMessage("snapshot: cannot write " + vanished.resolve("backup.db"));
+        .hasMessage(
+            "snapshot: cannot write "
+                + vanished.resolve("backup.db")
+                + ". Check that the directory is writable and has enough free space");
     assertThat(stream().isCancelled()).isTrue();
   }
 
@@ -303,7 +308,10 @@ class SnapshotDownloadTest {
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(failureOf(snapshot, UncheckedIOException.class))
-        .hasMessage("snapshot: cannot write " + file)
+        .hasMessage(
+            "snapshot: cannot write "
+                + file
+                + ". Check that the directory is writable and has enough free space")
         .hasCauseInstanceOf(IOException.class);
     assertThat(stream().isCancelled()).isTrue();
     assertNothingElseIsLeft();
@@ -376,7 +384,7 @@ class SnapshotDownloadTest {
 
     var failure = failureOf(snapshot, EtcdException.class);
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageContaining("the server sent nothing for PT10S");
+    assertThat(failure).hasMessageContaining("the server sent no data for 10 s");
     assertThat(stream().isCancelled()).isTrue();
     assertNothingElseIsLeft();
   }
@@ -415,7 +423,8 @@ class SnapshotDownloadTest {
     for (Path wrong : List.of(folder, folder.resolve("missing/backup.db"))) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> maintenance.async().snapshot(ENDPOINT, wrong))
-          .withMessage("file must name a file in an existing directory, was \"" + wrong + '"');
+          .withMessage(
+              "file must be the path of a file in an existing directory, but was \"" + wrong + '"');
     }
   }
 
