@@ -110,7 +110,7 @@ public final class Bytes implements Comparable<Bytes> {
   public Bytes from(int start) {
     if (start < 0 || start > array.length) {
       throw new IndexOutOfBoundsException(
-          "start must be between 0 and " + array.length + ", was " + start);
+          "start must be between 0 and " + array.length + ", but was " + start);
     }
     return start == array.length
         ? EMPTY

@@ -3,6 +3,7 @@ package dev.rondo.etcd.api;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.internal.Internal;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -158,7 +159,7 @@ public final class CallSettings {
   @Override
   public String toString() {
     return "CallSettings[timeout="
-        + timeout
+        + DurationText.of(timeout)
         + ", idempotent="
         + idempotent
         + (exactlyOnce ? ", exactlyOnce" : "")
@@ -194,7 +195,10 @@ public final class CallSettings {
       requireNonNull(timeout, "timeout");
       if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(LONGEST) > 0) {
         throw new IllegalArgumentException(
-            "timeout must be between PT0.001S and " + LONGEST + ", was " + timeout);
+            "timeout must be between 1 ms and "
+                + DurationText.of(LONGEST)
+                + ", but was "
+                + DurationText.of(timeout));
       }
       this.timeout = timeout;
       this.whole = null;

@@ -75,13 +75,13 @@ public final class DecodingException extends EtcdException {
     return "the codec threw "
         + thrown.getClass().getName()
         + (cause == null ? "" : ", caused by " + cause.getClass().getName())
-        + "; see thrown()";
+        + "; see DecodingException.thrown() for details";
   }
 
   private static String describe(KeyValue kv) {
     return "the value of "
         + KeyText.of(kv.key())
-        + ", changed last at revision "
+        + ", last changed at revision "
         + kv.modRevision()
         + ",";
   }

@@ -26,7 +26,7 @@ public record KeyRange(Bytes start, Bytes end) {
     requireNonNull(end, "end");
     if (start.isEmpty()) {
       throw new IllegalArgumentException(
-          "a key must have at least one byte, was empty (for all keys use KeyRange.all())");
+          "a key must not be empty; to select all keys, use KeyRange.all()");
     }
     if (!end.isEmpty() && !end.equals(ZERO)) {
       requireAfter(start, end);
@@ -69,8 +69,7 @@ public record KeyRange(Bytes start, Bytes end) {
     requireNonNull(start, "start");
     requireNonNull(end, "end");
     if (end.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the end of an interval must have at least one byte, was empty");
+      throw new IllegalArgumentException("the end of an interval must not be empty");
     }
     requireAfter(start, end); // not only in the constructor, to which one zero byte means "no end"
     return new KeyRange(start, end);

@@ -38,10 +38,10 @@ public final class ResultLostException extends OutcomeUnknownException {
 
   private static String what(Revision revision, boolean succeeded) {
     return succeeded
-        ? "was applied at revision " + revision.value()
+        ? "the write was applied at revision " + revision.value()
         : "its comparison failed at revision "
             + revision.value()
-            + ", so it wrote nothing outside of an orElse";
+            + ", so only the orElse branch (if any) was executed";
   }
 
   /** Returns the revision at which the write was applied. */

@@ -14,7 +14,7 @@ public record Revision(long value) implements Comparable<Revision> {
   /** Checks that the revision is not negative. */
   public Revision {
     if (value < 0) {
-      throw new IllegalArgumentException("a revision must be at least 0, was " + value);
+      throw new IllegalArgumentException("a revision must be at least 0, but was " + value);
     }
   }
 

@@ -18,7 +18,8 @@ public abstract class BytesAccess<B> {
   /** Called once, by the static initializer of {@code Bytes}. */
   public static void grant(BytesAccess<?> access) {
     if (granted != null) {
-      throw new IllegalStateException("access to Bytes is granted once, by Bytes");
+      throw new IllegalStateException(
+          "grant() was already called; only Bytes may call it, and only once");
     }
     granted = access;
   }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.api.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 
 /** The times to live that etcd accepts for a lease. */
@@ -15,9 +16,13 @@ public final class Ttls {
 
   /** Throws if {@code ttl} is outside of the limits. */
   public static void check(Duration ttl) {
-    if (requireNonNull(ttl, "ttl").compareTo(MIN) < 0 || ttl.compareTo(MAX) > 0) {
+    if (requireNonNull(ttl, "ttl").compareTo(MIN) < 0) {
       throw new IllegalArgumentException(
-          "ttl must be between " + MIN + " and " + MAX + ", was " + ttl);
+          "ttl must be at least " + DurationText.of(MIN) + ", but was " + DurationText.of(ttl));
+    }
+    if (ttl.compareTo(MAX) > 0) {
+      throw new IllegalArgumentException(
+          "ttl must be at most " + DurationText.of(MAX) + ", but was " + DurationText.of(ttl));
     }
   }
 
