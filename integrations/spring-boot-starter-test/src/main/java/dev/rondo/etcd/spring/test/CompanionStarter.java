@@ -86,7 +86,9 @@ final class CompanionStarter implements ApplicationListener<SpringApplicationEve
       int equals = entry.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(
-            "the keys of @WithEtcd must be like key=value, was given \"" + entry + '"');
+            "each entry in the keys of @WithEtcd must have the form key=value, but was \""
+                + entry
+                + '"');
       }
       keys.put(entry.substring(0, equals), entry.substring(equals + 1));
     }

@@ -83,7 +83,7 @@ public final class EtcdLiveAutoConfiguration {
                 "etcd.client.config.stale",
                 imported,
                 each -> each.status().state() == cause ? 1 : 0)
-            .description("1 while the application lacks the configuration that is in etcd")
+            .description("1 while the latest configuration in etcd is rejected or cannot be read")
             .tag("cause", cause.name().toLowerCase(Locale.ROOT))
             .register(registry);
       }

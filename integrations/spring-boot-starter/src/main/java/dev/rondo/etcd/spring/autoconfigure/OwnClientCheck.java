@@ -76,7 +76,10 @@ final class OwnClientCheck
     try {
       compare(onlyBean);
     } catch (RuntimeException e) { // without its message, which may quote a URL with a password
-      LOG.debug("The cluster of the bean '{}' is unknown: {}", onlyBean, e.getClass().getName());
+      LOG.debug(
+          "Cannot check which cluster the Etcd bean '{}' connects to: {}",
+          onlyBean,
+          e.getClass().getName());
     }
   }
 
@@ -89,7 +92,11 @@ final class OwnClientCheck
       ifOfTwoClusters(
           own,
           imported.clientFor(context),
-          () -> warn(bean, "is for another cluster than spring.config.import", features));
+          () ->
+              warn(
+                  bean,
+                  "connects to a different cluster than spring.config.import does",
+                  features));
     } else if (haveNoneInCommon(addresses(own), configuredAddresses())) {
       warn(bean, "has none of the addresses in rondo.etcd.endpoints", features);
     }

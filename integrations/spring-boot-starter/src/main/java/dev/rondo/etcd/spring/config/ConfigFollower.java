@@ -184,7 +184,11 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     ConfigStatus before = imported.status();
     imported.setStatus(before.with(State.REFUSED, reason));
     if (!before.reason().equals(reason) && !isClosed) {
-      LOG.warn("Keeping the last good configuration: " + reason, stackTrace);
+      LOG.warn(
+          "Keeping the last good configuration: "
+              + reason
+              + ". Correct this soon, because the same problem can make the next startup fail",
+          stackTrace);
     }
   }
 
@@ -193,7 +197,9 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         imported.status().with(State.UNREADABLE, String.valueOf(failure.getMessage())));
     if (failure.code() != outage && !isClosed) {
       LOG.warn(
-          "Keeping the configuration until etcd can be read: " + failure.getMessage(),
+          "Keeping the configuration until etcd can be read: "
+              + failure.getMessage()
+              + ". The starter keeps retrying",
           failure.code() == Code.CANCELLED ? failure.getCause() : null); // from an interceptor
     }
     outage = failure.code();

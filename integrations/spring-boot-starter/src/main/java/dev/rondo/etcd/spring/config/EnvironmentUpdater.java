@@ -68,11 +68,11 @@ final class EnvironmentUpdater {
         throw e;
       }
       throw new EtcdConfigurationException(
-          "%s. Revision %s differs in %s"
+          "%s. Revision %s differs from the configuration in use in: %s"
               .formatted(e.getMessage(), snapshot.revision().value(), changedKeys(trial)));
     }
     LOG.info(
-        "Applied revision {} of etcd; changed properties: {}",
+        "Applied the configuration from etcd revision {}; changed properties: {}",
         snapshot.revision().value(),
         trial.changed().size());
     sources.newWarnings().forEach(LOG::warn);
@@ -93,6 +93,9 @@ final class EnvironmentUpdater {
   }
 
   private String deleted(String name) {
-    return name + ", which was in " + sources.installed().originOf(name).orElseThrow();
+    return "the removed property "
+        + name
+        + ", which was in "
+        + sources.installed().originOf(name).orElseThrow();
   }
 }

@@ -93,9 +93,12 @@ public final class EtcdImport {
     try {
       ConfigSnapshot snapshot = folders.read();
       if (snapshot.isEmpty()) {
-        log.warn("etcd has no configuration yet in " + names);
+        log.warn(
+            "etcd has no configuration yet in "
+                + names
+                + ". If you expected keys there, check their prefixes and spring.application.name");
       } else {
-        log.info("Imported revision " + snapshot.revision().value() + " of " + names);
+        log.info("Imported " + names + " from etcd at revision " + snapshot.revision().value());
       }
       status = ConfigStatus.current(snapshot.revision());
       return snapshot;
@@ -135,7 +138,7 @@ public final class EtcdImport {
     String[] customizers = context.getBeanNamesForType(EtcdBuilderCustomizer.class);
     if (customizers.length > 0) {
       throw tooLate(
-          "The bean " + customizers[0], "Name its class in META-INF/spring.factories instead.");
+          "The bean " + customizers[0], "List its class in META-INF/spring.factories instead.");
     }
     String advice =
         "Set rondo.etcd.* in a file or as system properties, or use @WithEtcd in a test.";

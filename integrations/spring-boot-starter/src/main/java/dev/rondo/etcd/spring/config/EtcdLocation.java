@@ -23,7 +23,7 @@ final class EtcdLocation extends ConfigDataResource {
     String given = location.getNonPrefixedValue(SCHEME).strip();
     if (given.contains(":") || given.startsWith("//")) {
       throw new EtcdConfigurationException(
-          "spring.config.import takes a prefix of keys after \"etcd:\";"
+          "in spring.config.import, \"etcd:\" may only be followed by a key prefix;"
               + " addresses belong in rondo.etcd.endpoints");
     }
     this.root = given.isEmpty() ? "config/" : given.replaceFirst("/?$", "/");

@@ -66,8 +66,8 @@ final class HiddenProperties {
 
   private static String warning(
       String name, EtcdPropertySource source, ConfigurationProperty winner) {
-    return ("%s of %s has no effect, because %s overrides it. Set rondo.etcd.config.profiles-first"
-            + " to true to let the folders of profiles win, or to false to keep this order")
+    return ("%s from %s has no effect, because %s overrides it. Set rondo.etcd.config.profiles-first"
+            + " to true to let profile folders win, or to false to keep the current precedence")
         .formatted(name, source.getOrigin(name), winner.getOrigin());
   }
 }

@@ -30,7 +30,9 @@ record ImportMarker(EtcdLocation location) {
     }
     List<EtcdLocation> locations = locationsIn(environment);
     if (locations.stream().map(EtcdLocation::root).distinct().count() > 1) {
-      throw new EtcdConfigurationException("spring.config.import may name only one prefix in etcd");
+      throw new EtcdConfigurationException(
+          "spring.config.import can import only one prefix from etcd, but lists several. To read"
+              + " more folders under one prefix, use rondo.etcd.config.shared-folders");
     }
     return locations.stream().findFirst().map(ImportMarker::new);
   }

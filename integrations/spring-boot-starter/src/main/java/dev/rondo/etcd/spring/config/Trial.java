@@ -24,7 +24,9 @@ record Trial(
     return new EtcdConfigurationException(
         names.stream()
             .map(name -> name + folders.originOf(name).map(key -> " from " + key).orElse(""))
-            .collect(joining(" or ", "cannot decrypt ", "")));
+            .collect(
+                joining(
+                    " or ", "cannot decrypt ", "; check the value and the encryption settings")));
   }
 
   /** The components would show their values. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Reads the folders of an application at one revision, and knows when to read them again. One
@@ -106,16 +107,27 @@ final class WatchedFolders {
         bytes += each.key().size() + each.value().size();
         if (bytes > config.maxSize().toBytes()) {
           throw new EtcdConfigurationException(
-              "with the keys in "
+              "the configuration in etcd exceeds rondo.etcd.config.max-size of "
+                  + format(config.maxSize())
+                  + "; the limit was reached in "
                   + name
-                  + ", the import exceeds rondo.etcd.config.max-size of "
-                  + config.maxSize());
+                  + ". Raise the limit, or store less configuration");
         }
         keys.add(each);
       }
       folders.add(new ConfigFolder(name, keys));
     }
     return new ConfigSnapshot(revision, folders);
+  }
+
+  private static String format(DataSize size) {
+    long bytes = size.toBytes();
+    if (bytes <= 0 || bytes % 1024 != 0) {
+      return bytes + " bytes";
+    }
+    return size.toKilobytes() % 1024 == 0
+        ? size.toMegabytes() + " MiB"
+        : size.toKilobytes() + " KiB";
   }
 
   private Scan scan(String prefix, Revision revision) {

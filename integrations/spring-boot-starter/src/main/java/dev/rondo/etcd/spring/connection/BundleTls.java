@@ -62,13 +62,14 @@ public final class BundleTls {
   private SslBundle bundle(String name) {
     if (!bundles.getBundleNames().contains(name)) {
       throw new EtcdConfigurationException(
-          "rondo.etcd.ssl.bundle names no bundle of spring.ssl.bundle");
+          "rondo.etcd.ssl.bundle refers to an unknown SSL bundle. Correct the name, or declare"
+              + " the bundle under spring.ssl.bundle");
     }
     SslBundle bundle = bundles.getBundle(name);
     if (bundle.getOptions().isSpecified()) { // an SSLContext would drop them silently
       throw new EtcdConfigurationException(
-          "rondo.etcd.ssl.bundle names a bundle with options,"
-              + " but the client cannot apply its ciphers or enabled protocols");
+          "rondo.etcd.ssl.bundle refers to a bundle with options that the client cannot apply."
+              + " Remove options.ciphers and options.enabled-protocols from the bundle");
     }
     return bundle;
   }

@@ -109,7 +109,9 @@ public final class EtcdFactory {
   private static InetSocketAddress dnsServer(String address) {
     URI server = URI.create("//" + address);
     if (server.getHost() == null) {
-      throw new IllegalArgumentException("a server must be like 10.0.0.2, 10.0.0.2:53 or [::1]:53");
+      throw new IllegalArgumentException(
+          "each DNS server must be an address with an optional port, such as 10.0.0.2,"
+              + " 10.0.0.2:53 or [::1]:53");
     }
     return new InetSocketAddress(
         server.getHost(), server.getPort() < 0 ? DNS_PORT : server.getPort());

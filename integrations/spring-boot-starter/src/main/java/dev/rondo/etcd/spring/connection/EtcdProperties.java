@@ -215,7 +215,8 @@ public record EtcdProperties(
     @Override
     @DeprecatedConfigurationProperty(
         reason =
-            "Watches leave a member that is not current, and notice a restore. See rondo.etcd.liveness.heartbeat.")
+            "Polling is not needed, because watches fail over from a member that is out of date,"
+                + " and detect a restore from a backup. See rondo.etcd.liveness.heartbeat.")
     public @Nullable Duration pollInterval() {
       return pollInterval;
     }

@@ -20,7 +20,8 @@ final class PropertyRules {
     void excludes(Setting... others) {
       for (Setting other : others) {
         if (isSet && other.isSet) {
-          throw new EtcdConfigurationException(name + " contradicts " + other.name);
+          throw new EtcdConfigurationException(
+              name + " cannot be combined with " + other.name + "; remove one of them");
         }
       }
     }
@@ -61,8 +62,9 @@ final class PropertyRules {
     }
     if (config.sharedFolders().stream().anyMatch(name -> !name.matches("[^/,]+(/[^/,]+)*"))) {
       throw new EtcdConfigurationException(
-          "rondo.etcd.config.shared-folders takes names below the prefix of the import,"
-              + " such as application or teams/blue");
+          "rondo.etcd.config.shared-folders must list folder names relative to the imported"
+              + " prefix, such as application or teams/blue. A name must not contain a comma or"
+              + " a double slash, or start or end with a slash");
     }
   }
 

@@ -120,6 +120,6 @@ final class OwnAddress implements SmartInitializingSingleton {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "host must be set, because no address of this machine was found"));
+                    "host must be set, because the starter cannot find this machine's address"));
   }
 }

@@ -81,7 +81,10 @@ final class OwnRegistration implements Registration {
   @Override
   public URI getUri() {
     return instance()
-        .orElseThrow(() -> new IllegalStateException("the application has no port yet"))
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the application has no URI, because no server has started yet and rondo.etcd.registry.port is not set"))
         .getUri();
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.etcd.coordination.ServiceRegistry;
 import dev.rondo.etcd.coordination.registry.RegistrationStatus;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.naming.ServiceAddress;
+import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -105,7 +106,8 @@ final class ReadyRegistration implements SmartLifecycle {
     EtcdServiceInstance instance = own.resolve().orElse(null);
     if (instance == null) {
       log.info(
-          "not registering in etcd, because there is no server, and {}.port is not set",
+          "not registering in etcd, because the application has no web or gRPC server, and {}.port"
+              + " is not set",
           RegistryProperties.PREFIX);
       return;
     }
@@ -165,8 +167,11 @@ final class ReadyRegistration implements SmartLifecycle {
       return;
     }
     log.info(
-        "serving for another {} ms, until all callers have moved on",
-        properties.drainTime().toMillis());
+        "serving for another {} s ({}.drain-time), so that callers can switch to other instances",
+        BigDecimal.valueOf(properties.drainTime().toMillis(), 3)
+            .stripTrailingZeros()
+            .toPlainString(),
+        RegistryProperties.PREFIX);
     try {
       Thread.sleep(properties.drainTime().toMillis());
     } catch (InterruptedException e) {

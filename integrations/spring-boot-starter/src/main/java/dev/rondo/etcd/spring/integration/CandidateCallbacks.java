@@ -86,7 +86,7 @@ final class CandidateCallbacks {
   void stopEndpoints() {
     if (events instanceof BeanFactory beans) {
       run(
-          "an endpoint of the role",
+          "a Spring Integration endpoint with the leader's role",
           () ->
               beans
                   .getBeanProvider(SmartLifecycleRoleController.class)

@@ -4,6 +4,7 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.FencedLock;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -117,9 +118,17 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   private Unlock lock(Object lockKey, Duration wait) throws InterruptedException, TimeoutException {
     FencedLock lock = obtain(lockKey);
     if (!lock.tryLock(TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS)) {
-      throw new TimeoutException("the lock " + lockKey + " was not free within " + wait);
+      throw new TimeoutException(
+          "could not acquire the lock " + lockKey + " within " + format(wait));
     }
     return lock::unlock;
+  }
+
+  private static String format(Duration duration) {
+    long millis = TimeUnit.MILLISECONDS.convert(duration);
+    return millis > 0 && millis < 1000
+        ? millis + " ms"
+        : BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString() + " s";
   }
 
   private static String name(Object key) {
@@ -130,7 +139,7 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
       return key.toString();
     }
     throw new IllegalArgumentException(
-        "lockKey must be text, a number, a UUID or an enum constant, was a "
+        "lockKey must be text, a number, a UUID or an enum constant, but was a "
             + key.getClass().getName());
   }
 

@@ -99,7 +99,9 @@ public final class BindFailures {
       return unbound.getUnboundProperties().stream()
           .map(
               property ->
-                  property.getName() + from(property) + " is unknown, or follows a gap in a list")
+                  property.getName()
+                      + from(property)
+                      + " is unknown, or comes after a gap in a list's indexes")
           .collect(joining(", "));
     }
     ConfigurationProperty last = failure.getProperty(); // of a component, if a constructor threw

@@ -60,7 +60,9 @@ final class CloudRefresh implements BeanRefresh {
       if (mayQuoteValue(e, properties)) {
         warnWithoutValues(e);
       } else {
-        LOG.warn("A listener of Spring Cloud's refresh has failed", e);
+        LOG.warn(
+            "A listener of Spring Cloud's refresh has failed. The new configuration is in effect regardless",
+            e);
       }
     }
   }
@@ -80,7 +82,8 @@ final class CloudRefresh implements BeanRefresh {
 
   private static void warnWithoutValues(Throwable failure) {
     LOG.warn(
-        "Spring Cloud could not refresh all beans: {}",
+        "Spring Cloud could not refresh all beans: {}. Some beans may still have their old values."
+            + " Exception messages are omitted, because they could contain secrets",
         BindFailures.describe(failure),
         BindFailures.withoutMessages(failure));
   }

@@ -65,7 +65,10 @@ final class LiveRecord<T extends Record> implements Live<T> {
           listener.accept(current);
         }
       } catch (Throwable thrown) {
-        LOG.warn("A listener of {} has failed", LiveRecord.this, thrown);
+        LOG.warn(
+            "A listener of {} has failed. The new record is in effect regardless",
+            LiveRecord.this,
+            thrown);
       }
     }
 

@@ -61,7 +61,7 @@ final class PropertiesBinder {
         AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
     if (annotation == null) {
       throw new EtcdConfigurationException(
-          "Live needs a record with @ConfigurationProperties, was given " + type.getName());
+          "Live needs a record with @ConfigurationProperties, but was given " + type.getName());
     }
     T bound = bind(type, annotation, environment, BindHandler.DEFAULT);
     if (bound == null) { // ignoreInvalidFields has swallowed the failure of the record itself
@@ -108,7 +108,13 @@ final class PropertiesBinder {
     return sources.stream()
         .flatMap(source -> Stream.ofNullable(source.getConfigurationProperty(prefix)))
         .findFirst()
-        .map(whole -> "; " + whole.getOrigin() + " gives " + prefix + " a single value")
+        .map(
+            whole ->
+                "; "
+                    + whole.getOrigin()
+                    + " sets "
+                    + prefix
+                    + " itself to a value, instead of the properties under that prefix")
         .orElse("");
   }
 

@@ -47,17 +47,21 @@ public record ConfigFolder(FolderName name, List<KeyValue> keys) {
       if (!key.isPropertyName()) {
         warnings.accept(
             key
-                + " is ignored: it is not a property name, such as shop.max-items or shop/hosts[0]");
+                + " is ignored: it is not a property name. Delete the key, or give it a name"
+                + " such as shop.max-items or shop/hosts[0]");
         continue;
       }
       if (Documents.looksLikeFile(key)) {
         warnings.accept(
-            key + " is one property, not a file. Files are read from " + Documents.FILE_NAMES);
+            key
+                + " is treated as one property, not as a file. To have it parsed as a file, use"
+                + " one of the names "
+                + Documents.FILE_NAMES);
       }
       EtcdProperty property = key.asProperty();
       EtcdProperty other = properties.put(property.name(), property);
       if (other != null) {
-        throw key.refused("names the same property as " + other.key());
+        throw key.refused("sets the same property as " + other.key() + "; delete one of them");
       }
     }
     return List.copyOf(properties.values());

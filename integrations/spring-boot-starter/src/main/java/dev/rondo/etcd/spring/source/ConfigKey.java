@@ -51,7 +51,7 @@ record ConfigKey(String folder, KeyValue stored) implements Origin {
     String text = new String(stored.value().toByteArray(), UTF_8);
     // UTF-16 without a byte order mark is well-formed UTF-8, but for its zeros.
     if (!Bytes.utf8(text).equals(stored.value()) || text.contains("\0")) {
-      throw refused("has a value that is not text in UTF-8");
+      throw refused("has a value that is not UTF-8 text");
     }
     return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
   }

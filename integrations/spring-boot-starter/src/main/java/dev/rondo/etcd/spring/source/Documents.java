@@ -76,7 +76,7 @@ final class Documents {
     } catch (MarkedYAMLException e) {
       Mark place = e.getProblemMark();
       throw key.refused(
-          "is not valid YAML" + (place == null ? "" : " in line " + (place.getLine() + 1)));
+          "is not valid YAML" + (place == null ? "" : " at line " + (place.getLine() + 1)));
     } catch (IOException | RuntimeException | StackOverflowError e) {
       throw key.refused("is not valid YAML");
     }

@@ -44,6 +44,6 @@ record EtcdProperty(String name, Object value, ConfigKey key) {
 
   @Override
   public String toString() {
-    return name + " of " + key;
+    return name + " from " + key;
   }
 }

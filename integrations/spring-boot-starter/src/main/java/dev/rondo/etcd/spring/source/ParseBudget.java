@@ -43,7 +43,10 @@ final class ParseBudget {
   void spendDocument(ConfigKey key) {
     documentsLeft--;
     check(
-        documentsLeft >= 0, key, "gives the configuration more than %,d documents", MAX_DOCUMENTS);
+        documentsLeft >= 0,
+        key,
+        "brings the configuration to more than %,d documents",
+        MAX_DOCUMENTS);
   }
 
   /**
@@ -75,7 +78,9 @@ final class ParseBudget {
 
   private static void check(boolean isWithinLimit, ConfigKey key, String refusal, int limit) {
     if (!isWithinLimit) {
-      throw key.refused(String.format(Locale.ROOT, refusal, limit));
+      throw key.refused(
+          String.format(Locale.ROOT, refusal, limit)
+              + ", which exceeds a fixed limit. Simplify the configuration");
     }
   }
 }

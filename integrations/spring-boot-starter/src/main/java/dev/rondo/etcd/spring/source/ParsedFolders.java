@@ -72,20 +72,24 @@ public final class ParsedFolders {
       return steering.isEmpty() || isActive.test(source);
     } catch (InvalidConfigDataPropertyException e) {
       throw new EtcdConfigurationException(
-          "%s has %s, which Spring Boot has replaced with %s"
+          "%s sets %s, which Spring Boot has replaced with %s"
               .formatted(
                   e.getProperty().getOrigin(), e.getProperty().getName(), e.getReplacement()));
     } catch (RuntimeException e) { // its message quotes the value
       throw new EtcdConfigurationException(
           "Spring Boot cannot evaluate "
-              + steering.stream().map(EtcdProperty::toString).collect(joining(" or ")));
+              + steering.stream().map(EtcdProperty::toString).collect(joining(" or "))
+              + ". Check that the value is valid");
     }
   }
 
   private EtcdPropertySource withoutWhatIsReadEarlier(EtcdPropertySource source) {
     for (EtcdProperty property : source.properties()) {
       if (property.isReadEarlier() && !property.isCondition()) {
-        warnings.add(property + " is ignored: this property is read before the import");
+        warnings.add(
+            property
+                + " is ignored: this property is read before the import from etcd. Set it in a"
+                + " file, an environment variable or a command-line argument instead");
       }
     }
     return source.without(EtcdProperty::isReadEarlier);

@@ -40,7 +40,8 @@ final class PlaceholderExpansion {
       PLACEHOLDERS.replacePlaceholders(
           charge(key, value), name -> valueOf(name).map(text -> charge(key, text)).orElse(null));
     } catch (IllegalArgumentException | StackOverflowError e) {
-      throw key.refused("gives " + property.name() + " a placeholder that leads to itself");
+      throw key.refused(
+          "sets " + property.name() + " to a value with a circular placeholder reference");
     }
   }
 
