@@ -1,4 +1,7 @@
-/** jetcd's API with Rondo beneath, in place of jetcd's own jars. */
+/**
+ * The jetcd bridge: a drop-in replacement for jetcd's jars that implements jetcd's API on top of
+ * Rondo.
+ */
 module dev.rondo.etcd.jetcd {
   requires transitive dev.rondo.etcd;
   requires transitive io.netty.handler;

@@ -20,14 +20,16 @@ import io.etcd.jetcd.support.CloseableClient;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Manages users and roles. The namespace of the client does not apply. Calls fail with an {@code
- * EtcdException}.
+ * The client for authentication, which manages users, roles and permissions. Thread-safe.
+ *
+ * <p>The client's namespace is not applied to the keys in permissions. If a call fails, its future
+ * fails with an {@code EtcdException}.
  */
 public interface Auth extends CloseableClient {
-  /** Requires a login from now on. The user {@code root} must exist. */
+  /** Enables authentication for the cluster. The user {@code root} must already exist. */
   CompletableFuture<AuthEnableResponse> authEnable();
 
-  /** Requires no login from now on. */
+  /** Disables authentication for the cluster. */
   CompletableFuture<AuthDisableResponse> authDisable();
 
   /** Adds a user. */
@@ -36,20 +38,20 @@ public interface Auth extends CloseableClient {
   /** Deletes a user. */
   CompletableFuture<AuthUserDeleteResponse> userDelete(ByteSequence user);
 
-  /** Changes the password of a user. */
+  /** Changes a user's password. */
   CompletableFuture<AuthUserChangePasswordResponse> userChangePassword(
       ByteSequence user, ByteSequence password);
 
-  /** Returns the roles of a user. */
+  /** Returns a user's roles. */
   CompletableFuture<AuthUserGetResponse> userGet(ByteSequence user);
 
   /** Lists the users. */
   CompletableFuture<AuthUserListResponse> userList();
 
-  /** Gives a role to a user. */
+  /** Grants a role to a user. */
   CompletableFuture<AuthUserGrantRoleResponse> userGrantRole(ByteSequence user, ByteSequence role);
 
-  /** Takes a role from a user. */
+  /** Revokes a role from a user. */
   CompletableFuture<AuthUserRevokeRoleResponse> userRevokeRole(
       ByteSequence user, ByteSequence role);
 
@@ -59,17 +61,20 @@ public interface Auth extends CloseableClient {
   /** Deletes a role. */
   CompletableFuture<AuthRoleDeleteResponse> roleDelete(ByteSequence role);
 
-  /** Returns the permissions of a role. */
+  /** Returns a role's permissions. */
   CompletableFuture<AuthRoleGetResponse> roleGet(ByteSequence role);
 
   /** Lists the roles. */
   CompletableFuture<AuthRoleListResponse> roleList();
 
-  /** Gives a role access to a range, or to one key if {@code end} is empty. */
+  /**
+   * Grants a role access to the keys from {@code start} (inclusive) to {@code end} (exclusive), or
+   * to the single key {@code start} if {@code end} is empty.
+   */
   CompletableFuture<AuthRoleGrantPermissionResponse> roleGrantPermission(
       ByteSequence role, ByteSequence start, ByteSequence end, Permission.Type type);
 
-  /** Takes back a permission for exactly this range. */
+  /** Revokes the permission that a role was granted for exactly this key range. */
   CompletableFuture<AuthRoleRevokePermissionResponse> roleRevokePermission(
       ByteSequence role, ByteSequence start, ByteSequence end);
 }

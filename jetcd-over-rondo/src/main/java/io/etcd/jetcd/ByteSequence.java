@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import java.nio.charset.Charset;
 
-/** A key or a value: immutable bytes. */
+/** An immutable sequence of bytes, used for keys and values. */
 public final class ByteSequence {
-  /** No bytes. */
+  /** The empty sequence. */
   public static final ByteSequence EMPTY = from(ByteString.EMPTY);
 
-  /** A slash, with which namespaces usually end. */
+  /** A single slash, which is the usual last character of a namespace. */
   public static final ByteSequence NAMESPACE_DELIMITER = from(ByteString.copyFromUtf8("/"));
 
   private final ByteString bytes;
@@ -19,17 +19,17 @@ public final class ByteSequence {
     this.bytes = bytes;
   }
 
-  /** Encodes {@code text}. */
+  /** Returns {@code text}, encoded in the given charset. */
   public static ByteSequence from(String text, Charset charset) {
     return new ByteSequence(ByteString.copyFrom(text, charset));
   }
 
-  /** Wraps {@code bytes}. */
+  /** Returns a sequence that wraps {@code bytes} without copying them. */
   public static ByteSequence from(ByteString bytes) {
     return new ByteSequence(requireNonNull(bytes, "bytes"));
   }
 
-  /** Copies {@code bytes}. */
+  /** Returns a sequence with a copy of {@code bytes}. */
   public static ByteSequence from(byte[] bytes) {
     return new ByteSequence(ByteString.copyFrom(bytes));
   }
@@ -54,7 +54,9 @@ public final class ByteSequence {
     return bytes;
   }
 
-  /** Returns whether these bytes begin with {@code head}; false if that is null. */
+  /**
+   * Returns whether this sequence begins with {@code head}. Returns false if {@code head} is null.
+   */
   public boolean startsWith(ByteSequence head) {
     return head != null && bytes.startsWith(head.bytes);
   }
@@ -69,12 +71,15 @@ public final class ByteSequence {
     return new ByteSequence(bytes.concat(tail));
   }
 
-  /** Returns the bytes from {@code start} on. */
+  /** Returns the bytes from the index {@code start} to the end. */
   public ByteSequence substring(int start) {
     return new ByteSequence(bytes.substring(start));
   }
 
-  /** Returns the bytes from {@code start} up to, but without, {@code end}. */
+  /**
+   * Returns the bytes from the index {@code start} (inclusive) to the index {@code end}
+   * (exclusive).
+   */
   public ByteSequence substring(int start, int end) {
     return new ByteSequence(bytes.substring(start, end));
   }
@@ -89,7 +94,7 @@ public final class ByteSequence {
     return bytes.hashCode();
   }
 
-  /** Decodes the bytes. */
+  /** Decodes the bytes with the given charset. */
   public String toString(Charset charset) {
     return bytes.toString(charset);
   }

@@ -1,11 +1,24 @@
 package io.etcd.jetcd;
 
 /**
- * All clients for one cluster. They are safe for use by many threads, and their callbacks may
- * block.
+ * The entry point to jetcd's API, which provides the clients for keys, watches, leases and the
+ * other features of one etcd cluster.
+ *
+ * <pre>{@code
+ * try (Client client = Client.builder().endpoints("http://localhost:2379").build()) {
+ *   ByteSequence key = ByteSequence.from("orders/17", UTF_8);
+ *   client.getKVClient().put(key, ByteSequence.from("paid", UTF_8)).get();
+ * }
+ * }</pre>
+ *
+ * <p>This client and the clients that it returns are thread-safe. Your listeners and the callbacks
+ * on futures do not run on I/O threads, so they may block.
+ *
+ * <p>By default, calls have no timeout, and wait while etcd is unreachable. To set a timeout, use
+ * the system property {@code rondo.jetcd.timeout}, for example {@code -Drondo.jetcd.timeout=10s}.
  */
 public interface Client extends AutoCloseable {
-  /** Returns the client for keys. */
+  /** Returns the client for reading and writing keys. */
   KV getKVClient();
 
   /** Returns the client for watches. */
@@ -14,26 +27,29 @@ public interface Client extends AutoCloseable {
   /** Returns the client for leases. */
   Lease getLeaseClient();
 
-  /** Returns the client for locks. */
+  /** Returns the client for distributed locks. */
   Lock getLockClient();
 
-  /** Returns the client for elections. */
+  /** Returns the client for leader elections. */
   Election getElectionClient();
 
-  /** Returns the client for the list of members. */
+  /** Returns the client for cluster membership. */
   Cluster getClusterClient();
 
-  /** Returns the client for the state of members. */
+  /** Returns the client for maintenance tasks, such as status queries, alarms and snapshots. */
   Maintenance getMaintenanceClient();
 
   /** Returns the client for users and roles. */
   Auth getAuthClient();
 
-  /** Ends all watches, renewals and waits for locks. Later calls fail. Leases are not revoked. */
+  /**
+   * Closes the client. This ends all watches, election observers, lease renewals and pending lock
+   * calls, and later calls fail. Leases are not revoked.
+   */
   @Override
   void close();
 
-  /** Returns a builder. Only the endpoints are required. */
+  /** Returns a new builder. The endpoints are its only required setting. */
   static ClientBuilder builder() {
     return new ClientBuilder();
   }

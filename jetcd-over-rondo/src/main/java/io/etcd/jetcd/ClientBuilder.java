@@ -24,12 +24,20 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
- * Builds a {@link Client}. Not safe for use by many threads.
+ * Configures and builds a {@link Client}. Not thread-safe.
  *
- * <p>A method without a parameter returns the setting of its name, or null if that has no value.
+ * <pre>{@code
+ * Client client =
+ *     Client.builder()
+ *         .endpoints("http://etcd-1:2379", "http://etcd-2:2379", "http://etcd-3:2379")
+ *         .build();
+ * }</pre>
+ *
+ * <p>Each setting also has a getter, which has the setting's name and no parameters. A getter
+ * returns null if the setting has no value.
  */
 public final class ClientBuilder implements Cloneable {
-  // No collection is changed in place, so that copies of the builder can share them.
+  // These collections are never modified in place, so copies of the builder can share them.
   private List<URI> endpoints = List.of();
   private Map<Metadata.Key<?>, Object> headers = Map.of();
   private Map<Metadata.Key<?>, Object> authHeaders = Map.of();
@@ -78,9 +86,11 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Sets the endpoints, in place of a target. Only their hosts and ports count.
+   * Sets the endpoints, replacing any earlier endpoints or target. Only the host and port of each
+   * URL are used. In particular, {@code https} does not enable TLS; use {@link
+   * #sslContext(SslContext)} for that.
    *
-   * @throws IllegalArgumentException if there is none, or one has no host
+   * @throws IllegalArgumentException if {@code urls} is empty, or if a URL has no host
    */
   public ClientBuilder endpoints(Collection<URI> urls) {
     target = GrpcTarget.textOf(urls, authority);
@@ -108,7 +118,10 @@ public final class ClientBuilder implements Cloneable {
     return target;
   }
 
-  /** Sets the user to log in as. Needs a {@link #password(ByteSequence)}. */
+  /**
+   * Sets the user name for authentication. The client authenticates only if you also set a {@link
+   * #password(ByteSequence)}.
+   */
   public ClientBuilder user(ByteSequence value) {
     user = requireNonNull(value, "user");
     return this;
@@ -118,7 +131,7 @@ public final class ClientBuilder implements Cloneable {
     return user;
   }
 
-  /** Sets the password of the user. */
+  /** Sets the password for authentication. */
   public ClientBuilder password(ByteSequence value) {
     password = requireNonNull(value, "password");
     return this;
@@ -128,7 +141,10 @@ public final class ClientBuilder implements Cloneable {
     return password;
   }
 
-  /** Sets a prefix for all keys, locks and elections. */
+  /**
+   * Sets a prefix that the client adds to all keys, lock names and election names. The default is
+   * no prefix.
+   */
   public ClientBuilder namespace(ByteSequence value) {
     namespace = requireNonNull(value, "namespace");
     return this;
@@ -138,7 +154,10 @@ public final class ClientBuilder implements Cloneable {
     return namespace;
   }
 
-  /** Sets where futures complete. The client does not shut it down. */
+  /**
+   * Sets the executor on which futures are completed, and their callbacks run. Closing the client
+   * does not shut the executor down.
+   */
   public ClientBuilder executorService(ExecutorService value) {
     executorService = requireNonNull(value, "executorService");
     return this;
@@ -149,8 +168,8 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Sets the authority of all requests. With TLS, the certificates of all members must have its
-   * host.
+   * Sets the HTTP/2 authority for all requests: a host, with or without a port. With TLS, every
+   * member's certificate must be valid for that host.
    */
   public ClientBuilder authority(String value) {
     authority = value;
@@ -161,13 +180,16 @@ public final class ClientBuilder implements Cloneable {
     return authority;
   }
 
-  /** Turns on TLS. Without a context there is none, whatever the scheme of the endpoints. */
+  /**
+   * Enables TLS with the given context. Without a context, the client does not use TLS, even for
+   * {@code https} endpoints.
+   */
   public ClientBuilder sslContext(SslContext value) {
     sslContext = value;
     return this;
   }
 
-  /** Turns on TLS, with a context that {@code settings} configures. */
+  /** Enables TLS with a new gRPC client context, which {@code settings} configures. */
   public ClientBuilder sslContext(Consumer<SslContextBuilder> settings) throws SSLException {
     SslContextBuilder context = GrpcSslContexts.forClient();
     settings.accept(context);
@@ -178,7 +200,10 @@ public final class ClientBuilder implements Cloneable {
     return sslContext;
   }
 
-  /** Sets the greatest size of a response in bytes. By default there is no limit. */
+  /**
+   * Sets the maximum size of a response, in bytes. By default, a response may take up half of the
+   * JVM's memory, whereas jetcd's default is 4 MiB.
+   */
   public ClientBuilder maxInboundMessageSize(Integer value) {
     maxInboundMessageSize = value;
     return this;
@@ -188,7 +213,10 @@ public final class ClientBuilder implements Cloneable {
     return maxInboundMessageSize;
   }
 
-  /** Sets whether a call waits, within its timeout, while no endpoint can be reached. */
+  /**
+   * Sets whether calls wait while no endpoint is reachable, instead of failing. The default is
+   * true. If a timeout is set, it limits the wait.
+   */
   public ClientBuilder waitForReady(boolean value) {
     waitForReady = value;
     return this;
@@ -198,16 +226,20 @@ public final class ClientBuilder implements Cloneable {
     return waitForReady;
   }
 
-  /** Ends the retries of a call this long after its first failure. Never ends an attempt. */
+  /**
+   * Sets how long a call may be retried, measured from its first failure. An attempt that is in
+   * flight at that time is not cancelled. By default, there is no such limit.
+   */
   public ClientBuilder retryMaxDuration(Duration value) {
     retryMaxDuration = value;
     return this;
   }
 
   /**
-   * Limits retries to a time given as text, such as {@code PT30S}.
+   * Sets how long a call may be retried, as ISO-8601 text such as {@code PT30S}.
    *
-   * @deprecated of jetcd 0.5; use {@link #retryMaxDuration(Duration)}
+   * @deprecated exists for code that was written for jetcd 0.5; use {@link
+   *     #retryMaxDuration(Duration)}
    */
   @Deprecated
   public ClientBuilder retryMaxDuration(String text) {
@@ -219,7 +251,10 @@ public final class ClientBuilder implements Cloneable {
     return retryMaxDuration;
   }
 
-  /** Has no effect, which is logged: writes go to the leader, and reads to all members in turn. */
+  /**
+   * Has no effect: writes go to the leader, and reads go to all members round-robin. If you set a
+   * policy, {@link #build} logs a warning.
+   */
   public ClientBuilder loadBalancerPolicy(String value) {
     loadBalancerPolicy = requireNonNull(value, "loadBalancerPolicy");
     return this;
@@ -229,7 +264,10 @@ public final class ClientBuilder implements Cloneable {
     return loadBalancerPolicy;
   }
 
-  /** Has no effect, which is logged: calls are retried sooner. */
+  /**
+   * Has no effect: the client uses its own, shorter backoff between retries. If you change this
+   * setting, {@link #build} logs a warning.
+   */
   public ClientBuilder retryDelay(long value) {
     retryDelay = value;
     return this;
@@ -239,7 +277,14 @@ public final class ClientBuilder implements Cloneable {
     return retryDelay;
   }
 
-  /** Lets retries go on for twice this time for each of the {@link #retryMaxAttempts}. */
+  /**
+   * Sets the delay that determines how long a call is retried, in the unit {@link
+   * #retryChronoUnit(ChronoUnit)}. The default is 2500.
+   *
+   * <p>The client uses its own backoff between retries. It keeps retrying for at least twice this
+   * delay multiplied by {@link #retryMaxAttempts(int)}, which is 10 s by default, unless {@link
+   * #retryMaxDuration(Duration)} is shorter.
+   */
   public ClientBuilder retryMaxDelay(long value) {
     retryMaxDelay = value;
     return this;
@@ -249,7 +294,14 @@ public final class ClientBuilder implements Cloneable {
     return retryMaxDelay;
   }
 
-  /** Sets how often a call is retried at least; 0 for never, and -1 for no limit. */
+  /**
+   * Sets the minimum number of times that a call is retried after a temporary error. The default is
+   * 2. Use 0 for no retries, and -1 for no limit.
+   *
+   * <p>The call may be retried more often; see {@link #retryMaxDelay(long)}. Retries that are
+   * caused by etcd elections, stalled members or {@code too many requests} errors are not limited
+   * by this setting.
+   */
   public ClientBuilder retryMaxAttempts(int value) {
     retryMaxAttempts = value;
     return this;
@@ -259,7 +311,7 @@ public final class ClientBuilder implements Cloneable {
     return retryMaxAttempts;
   }
 
-  /** Sets the unit of {@link #retryMaxDelay}. */
+  /** Sets the unit of {@link #retryMaxDelay(long)}. The default is milliseconds. */
   public ClientBuilder retryChronoUnit(ChronoUnit value) {
     retryChronoUnit = value;
     return this;
@@ -270,8 +322,12 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Sets how long a write waits at a silent member: this time, but at least ten seconds, and the
-   * {@link #keepaliveTimeout}. With null it waits without a limit.
+   * Sets how long a write that has already been sent waits for a member that has stopped
+   * responding. The write waits for this time plus the {@link #keepaliveTimeout(Duration)}, and
+   * then fails with {@code UNAVAILABLE}, although it may have been applied.
+   *
+   * <p>The default is 30 s. As in gRPC, a value below 10 s counts as 10 s. With null, the write
+   * waits without a limit.
    */
   public ClientBuilder keepaliveTime(Duration value) {
     keepaliveTime = value;
@@ -282,7 +338,11 @@ public final class ClientBuilder implements Cloneable {
     return keepaliveTime;
   }
 
-  /** Adds to the {@link #keepaliveTime}. */
+  /**
+   * Sets the time that is added to the {@link #keepaliveTime(Duration)} before the client gives up
+   * on a member that has stopped responding. The default is 10 s. With null, gRPC's default of 20 s
+   * applies.
+   */
   public ClientBuilder keepaliveTimeout(Duration value) {
     keepaliveTimeout = value;
     return this;
@@ -293,8 +353,8 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Sets whether unused connections are probed after each {@link #keepaliveTime}. They are probed
-   * once a minute in any case.
+   * Sets whether idle TCP connections are probed once per {@link #keepaliveTime(Duration)}. The
+   * default is true. Regardless of this setting, they are probed at least once a minute.
    */
   public ClientBuilder keepaliveWithoutCalls(Boolean value) {
     keepaliveWithoutCalls = value;
@@ -306,7 +366,9 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Has no effect, which is logged: calls do not wait for one endpoint while another is connected.
+   * Has no effect: each connection attempt times out after 3 s, and is then retried. Calls do not
+   * wait for one endpoint while another endpoint is connected. If you set a timeout, {@link #build}
+   * logs a warning.
    */
   public ClientBuilder connectTimeout(Duration value) {
     connectTimeout = value;
@@ -317,7 +379,10 @@ public final class ClientBuilder implements Cloneable {
     return connectTimeout;
   }
 
-  /** Of jetcd 0.5.0. Has no effect, which is logged: the client connects in the background. */
+  /**
+   * Has no effect: the client always connects in the background. This setting exists for code that
+   * was written for jetcd 0.5.0. If you set it to false, {@link #build} logs a warning.
+   */
   public ClientBuilder lazyInitialization(boolean value) {
     lazyInitialization = value;
     return this;
@@ -327,7 +392,12 @@ public final class ClientBuilder implements Cloneable {
     return lazyInitialization;
   }
 
-  /** Of jetcd 0.5. Sets whether the only endpoint is the name of SRV records. */
+  /**
+   * Declares that the only endpoint is a DNS SRV name, such as {@code
+   * _etcd-client._tcp.example.com}. This setting exists for code that was written for jetcd 0.5.
+   * The client recognizes an SRV name by its form, so the setting only causes a warning if it is
+   * true and no SRV name was given.
+   */
   public ClientBuilder discovery(boolean value) {
     discovery = value;
     return this;
@@ -342,7 +412,7 @@ public final class ClientBuilder implements Cloneable {
     return headers(with(headers, name, value));
   }
 
-  /** Sets the headers of all calls. */
+  /** Sets the headers for all calls, replacing any that were added earlier. */
   public ClientBuilder headers(Map<Metadata.Key<?>, Object> all) {
     headers = Map.copyOf(all);
     return this;
@@ -352,12 +422,15 @@ public final class ClientBuilder implements Cloneable {
     return headers;
   }
 
-  /** Adds interceptors for all calls. */
+  /**
+   * Adds gRPC interceptors for all calls. They also see the calls that the client makes by itself,
+   * such as the probes that check on members.
+   */
   public ClientBuilder interceptor(ClientInterceptor first, ClientInterceptor... more) {
     return interceptors(with(interceptors, first, more));
   }
 
-  /** Sets the interceptors for all calls. */
+  /** Sets the gRPC interceptors for all calls, replacing any that were added earlier. */
   public ClientBuilder interceptors(List<ClientInterceptor> all) {
     interceptors = List.copyOf(all);
     return this;
@@ -367,12 +440,12 @@ public final class ClientBuilder implements Cloneable {
     return interceptors;
   }
 
-  /** Adds a header to logins. */
+  /** Adds a header to authentication requests only. */
   public ClientBuilder authHeader(String name, String value) {
     return authHeaders(with(authHeaders, name, value));
   }
 
-  /** Sets the headers of logins. */
+  /** Sets the headers for authentication requests, replacing any that were added earlier. */
   public ClientBuilder authHeaders(Map<Metadata.Key<?>, Object> all) {
     authHeaders = Map.copyOf(all);
     return this;
@@ -382,12 +455,14 @@ public final class ClientBuilder implements Cloneable {
     return authHeaders;
   }
 
-  /** Adds interceptors for logins. */
+  /** Adds gRPC interceptors for authentication requests only. */
   public ClientBuilder authInterceptors(ClientInterceptor first, ClientInterceptor... more) {
     return authInterceptors(with(authInterceptors, first, more));
   }
 
-  /** Sets the interceptors for logins. */
+  /**
+   * Sets the gRPC interceptors for authentication requests, replacing any that were added earlier.
+   */
   public ClientBuilder authInterceptors(List<ClientInterceptor> all) {
     authInterceptors = List.copyOf(all);
     return this;
@@ -412,7 +487,10 @@ public final class ClientBuilder implements Cloneable {
     return all;
   }
 
-  /** Has no effect, which is logged: there is no Vert.x. */
+  /**
+   * Has no effect, because this implementation does not use Vert.x. If you call this method, {@link
+   * #build} logs a warning.
+   */
   public ClientBuilder useVertx() {
     isUsingVertx = true;
     return this;
@@ -432,11 +510,12 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Returns a client, which connects in the background.
+   * Builds the client, which connects in the background. Close the client when you no longer need
+   * it.
    *
-   * @throws IllegalStateException if there are no endpoints, or jetcd itself is on the class path
-   *     too
-   * @throws IllegalArgumentException if the target has a scheme that is not supported
+   * @throws IllegalStateException if neither endpoints nor a target have been set, or if the real
+   *     jetcd is also on the class path
+   * @throws IllegalArgumentException if the target's scheme is not supported
    */
   public Client build() {
     return BridgedClient.connect(this);

@@ -3,7 +3,7 @@ package io.etcd.jetcd;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.util.function.Consumer;
 
-/** A listener that consists of three functions. */
+/** A {@link Watch.Listener} that delegates each of its methods to a function. */
 record FunctionListener(Consumer<WatchResponse> next, Consumer<Throwable> error, Runnable end)
     implements Watch.Listener {
   @Override

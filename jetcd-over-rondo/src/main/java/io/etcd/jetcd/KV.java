@@ -12,7 +12,20 @@ import io.etcd.jetcd.options.TxnOption;
 import io.etcd.jetcd.support.CloseableClient;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and writes keys. Calls fail with gRPC's {@code StatusRuntimeException}. */
+/**
+ * The key-value client, which reads, writes and deletes keys, and runs transactions. Thread-safe.
+ *
+ * <pre>{@code
+ * KV kv = client.getKVClient();
+ * ByteSequence key = ByteSequence.from("orders/17", UTF_8);
+ * kv.put(key, ByteSequence.from("paid", UTF_8)).get();
+ * List<KeyValue> found = kv.get(key).get().getKvs();
+ * }</pre>
+ *
+ * <p>If a call fails, its future fails with gRPC's {@code StatusRuntimeException}. If a failed
+ * write may nevertheless have been applied, Rondo's {@code OutcomeUnknownException} is among the
+ * causes. Cancelling a future cancels its call, and a cancelled write may or may not be applied.
+ */
 public interface KV extends CloseableClient {
   /** Reads a key. */
   CompletableFuture<GetResponse> get(ByteSequence key);
@@ -32,15 +45,21 @@ public interface KV extends CloseableClient {
   /** Deletes a key or a range. */
   CompletableFuture<DeleteResponse> delete(ByteSequence key, DeleteOption option);
 
-  /** Discards the history before {@code revision}. */
+  /** Compacts etcd's history, which discards the revisions before {@code revision}. */
   CompletableFuture<CompactResponse> compact(long revision);
 
-  /** Discards the history before {@code revision}. A physical compaction has no timeout. */
+  /**
+   * Compacts etcd's history, which discards the revisions before {@code revision}. No timeout
+   * applies to a {@linkplain CompactOption#isPhysical physical} compaction.
+   */
   CompletableFuture<CompactResponse> compact(long revision, CompactOption option);
 
-  /** Begins a transaction. */
+  /** Returns an empty transaction. Nothing is sent until you call {@link Txn#commit}. */
   Txn txn();
 
-  /** Begins a transaction with options. */
+  /**
+   * Returns an empty transaction with the given options. Nothing is sent until you call {@link
+   * Txn#commit}.
+   */
   Txn txn(TxnOption option);
 }

@@ -2,12 +2,12 @@ package io.etcd.jetcd;
 
 import io.etcd.jetcd.support.Util;
 
-/** A key with its value, as it is stored. */
+/** A key with its value and metadata, as stored in etcd. Immutable. */
 public class KeyValue {
   private final io.etcd.jetcd.api.KeyValue message;
   private final ByteSequence namespace;
 
-  /** Wraps a message whose key begins with {@code namespace}. */
+  /** Wraps a protobuf message whose key begins with {@code namespace}. */
   public KeyValue(io.etcd.jetcd.api.KeyValue message, ByteSequence namespace) {
     this.message = message;
     this.namespace = namespace;
@@ -23,22 +23,25 @@ public class KeyValue {
     return ByteSequence.from(message.getValue());
   }
 
-  /** Returns the revision that created the key. */
+  /** Returns the revision at which the key was created. */
   public long getCreateRevision() {
     return message.getCreateRevision();
   }
 
-  /** Returns the revision of the last write. */
+  /** Returns the revision at which the key was last written. */
   public long getModRevision() {
     return message.getModRevision();
   }
 
-  /** Returns the number of writes since the key was created. */
+  /**
+   * Returns the key's version, which is 1 when the key is created, and increases with each further
+   * write.
+   */
   public long getVersion() {
     return message.getVersion();
   }
 
-  /** Returns the lease of the key; 0 if it has none. */
+  /** Returns the ID of the lease to which the key is attached, or 0 if there is none. */
   public long getLease() {
     return message.getLease();
   }

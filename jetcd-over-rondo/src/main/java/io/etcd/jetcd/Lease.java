@@ -11,28 +11,43 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Grants, renews and revokes leases. Calls fail with gRPC's {@code StatusRuntimeException}. */
+/**
+ * The client for leases, which grants, renews and revokes them. When a lease expires or is revoked,
+ * etcd deletes the keys that are attached to it. Thread-safe.
+ *
+ * <p>If a call fails, its future fails with gRPC's {@code StatusRuntimeException}, unless the
+ * method says otherwise.
+ */
 public interface Lease extends CloseableClient, LegacyLease {
-  /** Grants a lease. A retry never grants a second one. */
+  /**
+   * Grants a lease with a time to live (TTL) of the given number of seconds. If the client retries
+   * the call, etcd still grants only one lease.
+   */
   CompletableFuture<LeaseGrantResponse> grant(long seconds);
 
-  /** Grants a lease, with a timeout for this call. */
+  /** Grants a lease like {@link #grant(long)}, with a timeout for this call. */
   CompletableFuture<LeaseGrantResponse> grant(long seconds, long timeout, TimeUnit unit);
 
-  /** Revokes a lease, which deletes its keys. */
+  /** Revokes a lease, which deletes all keys that are attached to it. */
   CompletableFuture<LeaseRevokeResponse> revoke(long leaseId);
 
-  /** Returns the remaining time of a lease. */
+  /** Returns a lease's remaining time to live (TTL). */
   CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long leaseId, LeaseOption option);
 
-  /** Renews a lease once. Fails with an {@code EtcdException} if there is no such lease. */
+  /**
+   * Renews a lease once. The future fails with an {@code EtcdException} if the lease does not
+   * exist.
+   */
   CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId);
 
   /**
-   * Renews a lease now and after each third of its time to live, until the result is closed. The
-   * observer gets {@code onNext} for each renewal. Renewals end with {@code onError} if the lease
-   * is gone or the client is closed, and with {@code onError} and then {@code onCompleted} if the
-   * time to live has passed without a response.
+   * Keeps a lease alive until you close the returned handle. The client renews the lease
+   * immediately, and then each time that a third of its time to live (TTL) has passed. It calls the
+   * observer's {@code onNext} for each renewal.
+   *
+   * <p>If the lease no longer exists or the client is closed, renewals stop, and the observer's
+   * {@code onError} is called. If etcd has not responded for a whole TTL, renewals also stop, and
+   * {@code onError} is called, followed by {@code onCompleted}. A shorter outage is not reported.
    */
   @Override
   CloseableClient keepAlive(long leaseId, StreamObserver<LeaseKeepAliveResponse> observer);

@@ -6,16 +6,25 @@ import io.etcd.jetcd.support.CloseableClient;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Locks that exclude those of jetcd, {@code etcdctl lock} and Go programs. Calls fail with gRPC's
- * {@code StatusRuntimeException}.
+ * The client for distributed locks. The locks interoperate with those of jetcd, {@code etcdctl
+ * lock} and etcd's Go client. Thread-safe.
+ *
+ * <p>If a call fails, its future fails with gRPC's {@code StatusRuntimeException}.
  */
 public interface Lock extends CloseableClient {
   /**
-   * Waits without a timeout until the lease holds the lock. Cancelling the future leaves the queue.
-   * The lease 0 stands for a new one of 60 seconds.
+   * Acquires a lock with the given lease, and returns a future that completes when the lock is
+   * held. The call has no timeout. Cancelling the future removes the caller from the queue of
+   * waiters.
+   *
+   * <p>If {@code leaseId} is 0, the client grants a new lease with a time to live of 60 s, which it
+   * does not renew.
    */
   CompletableFuture<LockResponse> lock(ByteSequence name, long leaseId);
 
-  /** Releases a lock, given the key in the response to {@link #lock}. */
+  /**
+   * Releases a lock. Pass the key from the response to {@link #lock}, not the lock's name.
+   * Cancelling the future does not stop the call.
+   */
   CompletableFuture<UnlockResponse> unlock(ByteSequence key);
 }

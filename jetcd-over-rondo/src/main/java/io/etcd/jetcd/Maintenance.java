@@ -14,26 +14,33 @@ import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Maintains members. A target is the URL of a member, which need not be an endpoint of the client.
- * Calls with a target fail with gRPC's {@code StatusRuntimeException}, the others with an {@code
- * EtcdException}.
+ * The client for maintenance tasks: alarms, snapshots, leader transfers, and the status,
+ * defragmentation and hashing of individual members. Thread-safe.
+ *
+ * <p>Some methods take a {@code target}, which is the URL of one member. That member does not have
+ * to be one of the client's endpoints. The futures of those methods fail with gRPC's {@code
+ * StatusRuntimeException}. The futures of the other methods fail with an {@code EtcdException}.
  */
 public interface Maintenance extends CloseableClient {
   /** Lists the alarms of all members. */
   CompletableFuture<AlarmResponse> listAlarms();
 
-  /** Disarms the {@code NOSPACE} alarm of a member. */
+  /** Clears a member's {@code NOSPACE} alarm. This method cannot clear other types of alarms. */
   CompletableFuture<AlarmResponse> alarmDisarm(AlarmMember alarm);
 
-  /** Makes another member the leader. */
+  /** Transfers the leadership of the etcd cluster to the given member. */
   CompletableFuture<MoveLeaderResponse> moveLeader(long memberId);
 
   /**
-   * Writes a backup, and returns its size in bytes. Has no timeout, and does not close the stream.
+   * Writes a snapshot (a backup) of etcd's database to {@code destination}, and returns its size in
+   * bytes. The call has no timeout, and does not close the stream.
    */
   CompletableFuture<Long> snapshot(OutputStream destination);
 
-  /** Delivers a backup piece by piece. Has no timeout. */
+  /**
+   * Streams a snapshot (a backup) of etcd's database to {@code observer}, in chunks. The call has
+   * no timeout.
+   */
   void snapshot(StreamObserver<SnapshotResponse> observer);
 
   /** Returns the status of a member. */
@@ -49,11 +56,11 @@ public interface Maintenance extends CloseableClient {
     return statusMember(target.toString());
   }
 
-  /** Shrinks the database file of a member. Has no timeout. */
+  /** Defragments a member's database file, to release unused space. The call has no timeout. */
   CompletableFuture<DefragmentResponse> defragmentMember(String target);
 
   /**
-   * Shrinks the database file of a member. Has no timeout.
+   * Defragments a member's database file, to release unused space. The call has no timeout.
    *
    * @deprecated pass the target as a string
    */
@@ -62,11 +69,15 @@ public interface Maintenance extends CloseableClient {
     return defragmentMember(target.toString());
   }
 
-  /** Hashes a member's keys up to a revision, or all for 0. Has no timeout. */
+  /**
+   * Computes a hash of a member's keys and values up to {@code revision}, or up to the current
+   * revision if {@code revision} is 0. The call has no timeout.
+   */
   CompletableFuture<HashKVResponse> hashKV(String target, long revision);
 
   /**
-   * Hashes a member's keys up to a revision, or all for 0. Has no timeout.
+   * Computes a hash of a member's keys and values up to {@code revision}, or up to the current
+   * revision if {@code revision} is 0. The call has no timeout.
    *
    * @deprecated pass the target as a string
    */

@@ -5,25 +5,33 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Makes gRPC observers of functions.
+ * Creates gRPC stream observers from functions.
  *
- * @deprecated the name that {@link io.etcd.jetcd.support.Observers} had in jetcd 0.5.0
+ * @deprecated this is the name from jetcd 0.5.0; use {@link io.etcd.jetcd.support.Observers}
  */
 @Deprecated
 public final class Observers {
   private Observers() {}
 
-  /** Returns an observer that ignores how the stream ends. */
+  /**
+   * Returns an observer that passes each value to {@code next}, and ignores errors and completion.
+   */
   public static <V> StreamObserver<V> observer(Consumer<V> next) {
     return observer(next, null);
   }
 
-  /** Returns an observer that ignores a normal end. */
+  /**
+   * Returns an observer that passes each value to {@code next} and an error to {@code error}, and
+   * ignores completion.
+   */
   public static <V> StreamObserver<V> observer(Consumer<V> next, Consumer<Throwable> error) {
     return new Builder<V>().onNext(next).onError(error).build();
   }
 
-  /** Opens a stream with an observer of its responses, and returns where its requests go. */
+  /**
+   * Opens a bidirectional stream by calling {@code opener} with a response observer, and returns
+   * the observer for sending requests.
+   */
   public static <T, V> StreamObserver<T> observe(
       Function<StreamObserver<V>, StreamObserver<T>> opener,
       Consumer<V> next,
@@ -31,7 +39,7 @@ public final class Observers {
     return opener.apply(observer(next, error));
   }
 
-  /** Returns a builder of an observer that ignores everything. */
+  /** Returns a builder for an observer. Any callback that you do not set does nothing. */
   public static <T> Builder<T> builder() {
     return new Builder<>();
   }
@@ -45,19 +53,19 @@ public final class Observers {
     private final io.etcd.jetcd.support.Observers.Builder<V> current =
         io.etcd.jetcd.support.Observers.builder();
 
-    /** Sets what is called for each value; null for nothing. */
+    /** Sets the callback for each value, or null for none. */
     public Builder<V> onNext(Consumer<V> next) {
       current.onNext(next);
       return this;
     }
 
-    /** Sets what is called for a failure; null for nothing. */
+    /** Sets the callback for an error, or null for none. */
     public Builder<V> onError(Consumer<Throwable> error) {
       current.onError(error);
       return this;
     }
 
-    /** Sets what is called for the normal end; null for nothing. */
+    /** Sets the callback for normal completion, or null for none. */
     public Builder<V> onCompleted(Runnable end) {
       current.onCompleted(end);
       return this;

@@ -1,6 +1,6 @@
 package io.etcd.jetcd;
 
-/** Checks arguments and states. */
+/** Static methods that check arguments and state. */
 public class Preconditions {
   /** Throws an {@link IllegalArgumentException} unless {@code isValid}. */
   public static void checkArgument(boolean isValid, String problem) {

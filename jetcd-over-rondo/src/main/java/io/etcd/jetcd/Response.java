@@ -1,22 +1,22 @@
 package io.etcd.jetcd;
 
-/** A response of etcd. */
+/** A response from etcd. */
 public interface Response {
-  /** Returns who has responded, and at which revision. */
+  /** Returns the header, which tells which member responded, and at which revision. */
   Header getHeader();
 
-  /** The header of a response. */
+  /** The metadata that etcd sends with each response. */
   interface Header {
-    /** Returns the id of the cluster. */
+    /** Returns the cluster ID. */
     long getClusterId();
 
-    /** Returns the id of the member that has responded. */
+    /** Returns the ID of the member that sent the response. */
     long getMemberId();
 
-    /** Returns the revision of the store. */
+    /** Returns the store's revision when the member handled the request. */
     long getRevision();
 
-    /** Returns the term of the leader. */
+    /** Returns the Raft term when the member handled the request. */
     long getRaftTerm();
   }
 }

@@ -5,15 +5,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Parses endpoints.
+ * Parses endpoint URLs.
  *
- * @deprecated the name that {@link io.etcd.jetcd.support.Util} had before jetcd 0.7
+ * @deprecated this is the name from before jetcd 0.7; use {@link io.etcd.jetcd.support.Util}
  */
 @Deprecated
 public final class Util {
   private Util() {}
 
-  /** Parses each of {@code urls}. */
+  /** Parses each string in {@code urls} as a URI. */
   public static List<URI> toURIs(Collection<String> urls) {
     return io.etcd.jetcd.support.Util.toURIs(urls);
   }

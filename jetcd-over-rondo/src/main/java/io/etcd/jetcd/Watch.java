@@ -6,47 +6,66 @@ import io.etcd.jetcd.watch.WatchResponse;
 import java.io.Closeable;
 import java.util.function.Consumer;
 
-/** Watches keys. A watch resumes at another endpoint by itself, and delivers each change once. */
+/**
+ * The client for watches, which report changes to keys. Thread-safe.
+ *
+ * <pre>{@code
+ * Watch.Watcher watcher =
+ *     client.getWatchClient().watch(key, response -> print(response.getEvents()));
+ * // later
+ * watcher.close();
+ * }</pre>
+ *
+ * <p>After a lost connection or a member failure, a watch resumes by itself, on another member if
+ * necessary. It delivers each change once.
+ */
 public interface Watch extends CloseableClient {
   /**
-   * Watches a key or a range. Never blocks. Without a start revision, later calls of this client
-   * wait until a server has created the watch, so that it sees what they write: for five seconds at
-   * most while an endpoint is connected.
+   * Starts watching a key or a key range. This method does not block.
+   *
+   * <p>If {@code option} has no start revision, the client delays its later calls until a server
+   * has created the watch, so that the watch sees their writes. While an endpoint is connected,
+   * this delay is at most 5 s.
    */
   Watcher watch(ByteSequence key, WatchOption option, Listener listener);
 
-  /** Watches one key from now on. */
+  /** Watches one key for future changes. */
   default Watcher watch(ByteSequence key, Listener listener) {
     return watch(key, WatchOption.DEFAULT, listener);
   }
 
-  /** Watches one key, with callbacks for responses. */
+  /** Watches one key, and passes each response to {@code next}. */
   default Watcher watch(ByteSequence key, Consumer<WatchResponse> next) {
     return watch(key, WatchOption.DEFAULT, listener(next));
   }
 
-  /** Watches one key, with callbacks for responses and a failure. */
+  /** Watches one key, with callbacks for {@link Listener#onNext} and {@link Listener#onError}. */
   default Watcher watch(ByteSequence key, Consumer<WatchResponse> next, Consumer<Throwable> error) {
     return watch(key, WatchOption.DEFAULT, listener(next, error));
   }
 
-  /** Watches one key, with callbacks for responses and the end. */
+  /**
+   * Watches one key, with callbacks for {@link Listener#onNext} and {@link Listener#onCompleted}.
+   */
   default Watcher watch(ByteSequence key, Consumer<WatchResponse> next, Runnable end) {
     return watch(key, WatchOption.DEFAULT, listener(next, end));
   }
 
-  /** Watches one key, with callbacks for responses, a failure and the end. */
+  /** Watches one key, with callbacks for all three methods of {@link Listener}. */
   default Watcher watch(
       ByteSequence key, Consumer<WatchResponse> next, Consumer<Throwable> error, Runnable end) {
     return watch(key, WatchOption.DEFAULT, listener(next, error, end));
   }
 
-  /** Watches a key or a range, with callbacks for responses. */
+  /** Watches a key or a key range, and passes each response to {@code next}. */
   default Watcher watch(ByteSequence key, WatchOption option, Consumer<WatchResponse> next) {
     return watch(key, option, listener(next));
   }
 
-  /** Watches a key or a range, with callbacks for responses and a failure. */
+  /**
+   * Watches a key or a key range, with callbacks for {@link Listener#onNext} and {@link
+   * Listener#onError}.
+   */
   default Watcher watch(
       ByteSequence key,
       WatchOption option,
@@ -55,13 +74,16 @@ public interface Watch extends CloseableClient {
     return watch(key, option, listener(next, error));
   }
 
-  /** Watches a key or a range, with callbacks for responses and the end. */
+  /**
+   * Watches a key or a key range, with callbacks for {@link Listener#onNext} and {@link
+   * Listener#onCompleted}.
+   */
   default Watcher watch(
       ByteSequence key, WatchOption option, Consumer<WatchResponse> next, Runnable end) {
     return watch(key, option, listener(next, end));
   }
 
-  /** Watches a key or a range, with callbacks for responses, a failure and the end. */
+  /** Watches a key or a key range, with callbacks for all three methods of {@link Listener}. */
   default Watcher watch(
       ByteSequence key,
       WatchOption option,
@@ -74,54 +96,75 @@ public interface Watch extends CloseableClient {
   /** Calls {@link Watcher#requestProgress} for all watches of this client. */
   void requestProgress();
 
-  /** Returns a listener for responses. */
+  /**
+   * Returns a listener that passes each response to {@code next}, and ignores errors and
+   * completion.
+   */
   static Listener listener(Consumer<WatchResponse> next) {
     return new FunctionListener(next, failure -> {}, () -> {});
   }
 
-  /** Returns a listener for responses and a failure. */
+  /**
+   * Returns a listener that calls {@code next} for each response, and {@code error} if the watch
+   * fails.
+   */
   static Listener listener(Consumer<WatchResponse> next, Consumer<Throwable> error) {
     return new FunctionListener(next, error, () -> {});
   }
 
-  /** Returns a listener for responses and the end. */
+  /**
+   * Returns a listener that calls {@code next} for each response, and {@code end} when the watch
+   * has ended. It ignores errors.
+   */
   static Listener listener(Consumer<WatchResponse> next, Runnable end) {
     return new FunctionListener(next, failure -> {}, end);
   }
 
-  /** Returns a listener for responses, a failure and the end. */
+  /**
+   * Returns a listener that calls {@code next} for each response, {@code error} if the watch fails,
+   * and {@code end} when the watch has ended.
+   */
   static Listener listener(Consumer<WatchResponse> next, Consumer<Throwable> error, Runnable end) {
     return new FunctionListener(next, error, end);
   }
 
   /** Receives the responses of a watch, one at a time and in order. */
   interface Listener {
-    /** Called with changes, or with a notification that was asked for. */
+    /**
+     * Called with new events, or with a creation or progress notification if you have requested
+     * one.
+     */
     void onNext(WatchResponse response);
 
     /**
-     * Called if the watch cannot go on, as after a compaction. A lost connection is no such case.
+     * Called if the watch has failed permanently, for example because etcd has compacted revisions
+     * that the watch still needed. It is not called for a lost connection, after which the watch
+     * resumes by itself.
      */
     void onError(Throwable failure);
 
     /**
-     * Called once when the watch is over: after {@link #onError}, or by the thread that closes it.
+     * Called once when the watch has ended: either after {@link #onError}, or on the thread that
+     * closes the watch.
      */
     void onCompleted();
   }
 
-  /** A watch that runs until it is closed. */
+  /** The handle of a running watch. Close it to stop the watch. */
   interface Watcher extends Closeable {
     /**
-     * Asks for a response that tells how far the watch has got. None comes from etcd before 3.4.25
-     * and 3.5.8, where it could overtake changes.
+     * Requests a progress notification, which tells the listener up to which revision it has
+     * received all events.
+     *
+     * <p>On etcd versions before 3.4.25 and 3.5.8, the client does not send the request, because
+     * the notification could overtake earlier events.
      */
     void requestProgress();
 
-    /** Returns whether the watch is over. */
+    /** Returns whether the watch has been closed or has failed. */
     boolean isClosed();
 
-    /** Ends the watch. Closing again has no effect. */
+    /** Stops the watch. Further calls have no effect. */
     @Override
     void close();
   }

@@ -1,7 +1,7 @@
 /**
- * jetcd's clients, with Rondo beneath. Start at {@link io.etcd.jetcd.Client#builder}.
+ * jetcd's API, implemented on top of Rondo. Start with {@link io.etcd.jetcd.Client#builder}.
  *
- * <p>All names and signatures in this package and below are jetcd's. Like there, nullness is
- * unspecified, so that Kotlin programs compile unchanged.
+ * <p>The names and signatures in this package and its subpackages match jetcd's. As in jetcd, they
+ * have no nullness annotations, so that Kotlin applications compile unchanged.
  */
 package io.etcd.jetcd;

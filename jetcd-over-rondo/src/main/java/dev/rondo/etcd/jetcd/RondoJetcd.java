@@ -8,7 +8,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 
 /**
- * Gives jetcd's API to programs that also use Rondo's, so that they can move step by step.
+ * Creates a jetcd {@link Client} on top of an existing Rondo client, so that an application can
+ * migrate from jetcd's API to Rondo's step by step.
  *
  * <pre>{@code
  * try (io.etcd.jetcd.Client client = RondoJetcd.over(etcd)) {
@@ -20,16 +21,20 @@ public final class RondoJetcd {
   private RondoJetcd() {}
 
   /**
-   * Returns a client with the connection and the settings of {@code etcd}. Closing it ends its own
-   * watches, renewals and waits for locks, and leaves {@code etcd} open.
+   * Returns a thread-safe jetcd client that uses the connection, settings, timeout and retries of
+   * {@code etcd}. Closing the jetcd client ends its own watches, lease renewals and pending lock
+   * calls, but leaves {@code etcd} open.
    *
-   * @throws IllegalStateException if jetcd itself is on the class path too
+   * @throws IllegalStateException if the real jetcd is also on the class path
    */
   public static Client over(Etcd etcd) {
     return over(etcd, ByteSequence.EMPTY);
   }
 
-  /** Returns a client for the keys that begin with {@code namespace}; see {@link #over(Etcd)}. */
+  /**
+   * Returns a jetcd client that prefixes all keys, lock names and election names with {@code
+   * namespace}. Otherwise the same as {@link #over(Etcd)}.
+   */
   public static Client over(Etcd etcd, ByteSequence namespace) {
     return BridgedClient.over(etcd.connection(), requireNonNull(namespace, "namespace"));
   }

@@ -1,4 +1,7 @@
-/** jetcd's API over a client of Rondo; see {@link dev.rondo.etcd.jetcd.RondoJetcd}. */
+/**
+ * Provides jetcd's API on top of an existing Rondo client. Start with {@link
+ * dev.rondo.etcd.jetcd.RondoJetcd}.
+ */
 @NullMarked
 package dev.rondo.etcd.jetcd;
 

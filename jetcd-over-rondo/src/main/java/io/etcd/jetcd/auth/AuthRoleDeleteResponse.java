@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthRoleDeleteResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthRoleDeleteResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthRoleDeleteResponse(io.etcd.jetcd.api.AuthRoleDeleteResponse message) {
     super(message, message.getHeader());
   }

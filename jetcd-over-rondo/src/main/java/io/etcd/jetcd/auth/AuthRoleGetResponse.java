@@ -8,13 +8,13 @@ import java.util.List;
 public class AuthRoleGetResponse extends AbstractResponse<io.etcd.jetcd.api.AuthRoleGetResponse> {
   private final List<Permission> permissions;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthRoleGetResponse(io.etcd.jetcd.api.AuthRoleGetResponse message) {
     super(message, message.getHeader());
     permissions = listOf(message.getPermList(), AuthRoleGetResponse::permission);
   }
 
-  /** Returns what the role allows. */
+  /** Returns the role's permissions. */
   public List<Permission> getPermissions() {
     return permissions;
   }

@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthRoleGrantPermissionResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthRoleGrantPermissionResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthRoleGrantPermissionResponse(
       io.etcd.jetcd.api.AuthRoleGrantPermissionResponse message) {
     super(message, message.getHeader());

@@ -6,7 +6,7 @@ import java.util.List;
 /** The response to {@code Auth.roleList}. */
 public class AuthRoleListResponse extends AbstractResponse<io.etcd.jetcd.api.AuthRoleListResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthRoleListResponse(io.etcd.jetcd.api.AuthRoleListResponse message) {
     super(message, message.getHeader());
   }

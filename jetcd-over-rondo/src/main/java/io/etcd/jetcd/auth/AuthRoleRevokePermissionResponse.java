@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthRoleRevokePermissionResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthRoleRevokePermissionResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthRoleRevokePermissionResponse(
       io.etcd.jetcd.api.AuthRoleRevokePermissionResponse message) {
     super(message, message.getHeader());

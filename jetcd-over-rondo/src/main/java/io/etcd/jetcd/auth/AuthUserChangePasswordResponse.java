@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthUserChangePasswordResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthUserChangePasswordResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthUserChangePasswordResponse(io.etcd.jetcd.api.AuthUserChangePasswordResponse message) {
     super(message, message.getHeader());
   }

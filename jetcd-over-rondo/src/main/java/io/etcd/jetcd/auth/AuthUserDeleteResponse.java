@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthUserDeleteResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthUserDeleteResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthUserDeleteResponse(io.etcd.jetcd.api.AuthUserDeleteResponse message) {
     super(message, message.getHeader());
   }

@@ -6,7 +6,7 @@ import java.util.List;
 /** The response to {@code Auth.userGet}. */
 public class AuthUserGetResponse extends AbstractResponse<io.etcd.jetcd.api.AuthUserGetResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthUserGetResponse(io.etcd.jetcd.api.AuthUserGetResponse message) {
     super(message, message.getHeader());
   }

@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthUserGrantRoleResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthUserGrantRoleResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthUserGrantRoleResponse(io.etcd.jetcd.api.AuthUserGrantRoleResponse message) {
     super(message, message.getHeader());
   }

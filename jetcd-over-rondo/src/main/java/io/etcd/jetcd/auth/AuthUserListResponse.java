@@ -6,7 +6,7 @@ import java.util.List;
 /** The response to {@code Auth.userList}. */
 public class AuthUserListResponse extends AbstractResponse<io.etcd.jetcd.api.AuthUserListResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthUserListResponse(io.etcd.jetcd.api.AuthUserListResponse message) {
     super(message, message.getHeader());
   }

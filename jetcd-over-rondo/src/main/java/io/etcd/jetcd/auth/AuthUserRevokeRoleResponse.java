@@ -6,7 +6,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class AuthUserRevokeRoleResponse
     extends AbstractResponse<io.etcd.jetcd.api.AuthUserRevokeRoleResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AuthUserRevokeRoleResponse(io.etcd.jetcd.api.AuthUserRevokeRoleResponse message) {
     super(message, message.getHeader());
   }

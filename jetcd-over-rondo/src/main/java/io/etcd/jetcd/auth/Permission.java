@@ -2,7 +2,7 @@ package io.etcd.jetcd.auth;
 
 import io.etcd.jetcd.ByteSequence;
 
-/** Access to a range of keys. */
+/** A permission to read or write a key or a key range. Immutable. */
 public class Permission {
   /** The kinds of access. */
   public enum Type {
@@ -28,12 +28,15 @@ public class Permission {
     return type;
   }
 
-  /** Returns the first key. */
+  /** Returns the key, or the first key of the range. */
   public ByteSequence getKey() {
     return start;
   }
 
-  /** Returns the key after the range; empty for a single key. */
+  /**
+   * Returns the exclusive end of the range, or an empty sequence if the permission is for a single
+   * key.
+   */
   public ByteSequence getRangeEnd() {
     return end;
   }

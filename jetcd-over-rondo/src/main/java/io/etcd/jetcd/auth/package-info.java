@@ -1,2 +1,2 @@
-/** Responses about users and roles. */
+/** The response and permission types of the authentication client, {@code Auth}. */
 package io.etcd.jetcd.auth;

@@ -8,32 +8,35 @@ import java.util.List;
 public class Member {
   private final io.etcd.jetcd.api.Member message;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public Member(io.etcd.jetcd.api.Member message) {
     this.message = message;
   }
 
-  /** Returns the id. */
+  /** Returns the member ID. */
   public long getId() {
     return message.getID();
   }
 
-  /** Returns the name; empty until the member has started. */
+  /** Returns the member's name, which is empty until the member has started. */
   public String getName() {
     return message.getName();
   }
 
-  /** Returns where other members reach it. */
+  /** Returns the URLs at which other members reach this member. */
   public List<URI> getPeerURIs() {
     return Util.toURIs(message.getPeerURLsList());
   }
 
-  /** Returns where clients reach it; empty until the member has started. */
+  /**
+   * Returns the URLs at which clients reach this member. The list is empty until the member has
+   * started.
+   */
   public List<URI> getClientURIs() {
     return Util.toURIs(message.getClientURLsList());
   }
 
-  /** Returns whether the member has no vote. */
+  /** Returns whether the member is a learner, which receives the data but does not vote. */
   public boolean isLearner() {
     return message.getIsLearner();
   }

@@ -7,7 +7,7 @@ import java.util.List;
 public class MemberAddResponse extends AbstractResponse<io.etcd.jetcd.api.MemberAddResponse> {
   private final List<Member> members;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public MemberAddResponse(io.etcd.jetcd.api.MemberAddResponse message) {
     super(message, message.getHeader());
     members = listOf(message.getMembersList(), Member::new);

@@ -7,7 +7,7 @@ import java.util.List;
 public class MemberListResponse extends AbstractResponse<io.etcd.jetcd.api.MemberListResponse> {
   private final List<Member> members;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public MemberListResponse(io.etcd.jetcd.api.MemberListResponse message) {
     super(message, message.getHeader());
     members = listOf(message.getMembersList(), Member::new);

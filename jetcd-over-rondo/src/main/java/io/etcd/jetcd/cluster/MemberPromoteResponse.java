@@ -8,7 +8,7 @@ public class MemberPromoteResponse
     extends AbstractResponse<io.etcd.jetcd.api.MemberPromoteResponse> {
   private final List<Member> members;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public MemberPromoteResponse(io.etcd.jetcd.api.MemberPromoteResponse message) {
     super(message, message.getHeader());
     members = listOf(message.getMembersList(), Member::new);

@@ -7,7 +7,7 @@ import java.util.List;
 public class MemberRemoveResponse extends AbstractResponse<io.etcd.jetcd.api.MemberRemoveResponse> {
   private final List<Member> members;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public MemberRemoveResponse(io.etcd.jetcd.api.MemberRemoveResponse message) {
     super(message, message.getHeader());
     members = listOf(message.getMembersList(), Member::new);

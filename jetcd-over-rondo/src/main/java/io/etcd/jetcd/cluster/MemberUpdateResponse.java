@@ -7,7 +7,7 @@ import java.util.List;
 public class MemberUpdateResponse extends AbstractResponse<io.etcd.jetcd.api.MemberUpdateResponse> {
   private final List<Member> members;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public MemberUpdateResponse(io.etcd.jetcd.api.MemberUpdateResponse message) {
     super(message, message.getHeader());
     members = listOf(message.getMembersList(), Member::new);

@@ -2,7 +2,7 @@ package io.etcd.jetcd.common;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Something that can be started and stopped any number of times. */
+/** A base class for a service that can be started and stopped any number of times. */
 public abstract class Service implements AutoCloseable {
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
@@ -20,21 +20,21 @@ public abstract class Service implements AutoCloseable {
     return isStarted.get();
   }
 
-  /** Starts the service unless it runs. */
+  /** Starts the service if it is not running. */
   public void start() {
     if (!isStarted.getAndSet(true)) {
       doStart();
     }
   }
 
-  /** Stops the service if it runs. */
+  /** Stops the service if it is running. */
   public void stop() {
     if (isStarted.getAndSet(false)) {
       doStop();
     }
   }
 
-  /** Stops the service if it runs, and starts it. */
+  /** Stops the service if it is running, and then starts it. */
   public void restart() {
     stop();
     start();

@@ -1,2 +1,2 @@
-/** A base class that jetcd offers to programs. */
+/** The base class {@code Service}, which jetcd provides for applications to extend. */
 package io.etcd.jetcd.common;

@@ -6,13 +6,13 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class CampaignResponse extends AbstractResponse<io.etcd.jetcd.api.CampaignResponse> {
   private final LeaderKey leader;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public CampaignResponse(io.etcd.jetcd.api.CampaignResponse message) {
     super(message, message.getHeader());
     leader = leaderKey(message.getLeader());
   }
 
-  /** Returns what the leader needs to proclaim and to resign. */
+  /** Returns the leader key, which the leader passes to {@code proclaim} and {@code resign}. */
   public LeaderKey getLeader() {
     return leader;
   }

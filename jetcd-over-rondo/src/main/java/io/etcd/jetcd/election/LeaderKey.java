@@ -3,14 +3,17 @@ package io.etcd.jetcd.election;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 
-/** Identifies a leadership. Name and key include the namespace of the client. */
+/**
+ * Identifies one candidate's leadership in an election, for {@code proclaim} and {@code resign}.
+ * The name and the key include the client's namespace prefix. Immutable.
+ */
 public class LeaderKey {
   private final ByteSequence election;
   private final ByteSequence key;
   private final long createRevision;
   private final long leaseId;
 
-  /** Identifies a leadership. */
+  /** Creates a leader key. */
   public LeaderKey(ByteSequence election, ByteSequence key, long createRevision, long leaseId) {
     this.election = election;
     this.key = key;
@@ -18,7 +21,7 @@ public class LeaderKey {
     this.leaseId = leaseId;
   }
 
-  /** Identifies a leadership, with protobuf's type for bytes. */
+  /** Creates a leader key from protobuf byte strings. */
   public LeaderKey(ByteString election, ByteString key, long createRevision, long leaseId) {
     this(ByteSequence.from(election), ByteSequence.from(key), createRevision, leaseId);
   }
@@ -28,17 +31,17 @@ public class LeaderKey {
     return election;
   }
 
-  /** Returns the key that exists as long as the leadership. */
+  /** Returns the leader's key in etcd, which exists as long as the leadership lasts. */
   public ByteSequence getKey() {
     return key;
   }
 
-  /** Returns the create revision of that key. */
+  /** Returns the create revision of the leader's key. */
   public long getRevision() {
     return createRevision;
   }
 
-  /** Returns the lease of that key. */
+  /** Returns the ID of the lease to which the leader's key is attached. */
   public long getLease() {
     return leaseId;
   }

@@ -1,6 +1,6 @@
 package io.etcd.jetcd.election;
 
-/** An election has no candidate. */
+/** Indicates that an election has no leader, because it has no candidate. */
 public class NoLeaderException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

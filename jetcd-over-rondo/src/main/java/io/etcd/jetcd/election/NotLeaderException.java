@@ -1,6 +1,6 @@
 package io.etcd.jetcd.election;
 
-/** A former leader has tried to proclaim. */
+/** Indicates that {@code Election.proclaim} was called for a leadership that has already ended. */
 public class NotLeaderException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,2 +1,2 @@
-/** Responses and exceptions of elections. */
+/** The response and exception types of the election client, {@code Election}. */
 package io.etcd.jetcd.election;

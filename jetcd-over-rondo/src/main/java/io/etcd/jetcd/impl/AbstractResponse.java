@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A response that wraps a message of etcd. Its lists are mutable, because programs sort them.
+ * The base class of the response types, each of which wraps one of etcd's protobuf messages. The
+ * lists that subclasses build from a message are mutable, because some applications sort them.
  *
- * @param <R> the type of the message
+ * @param <R> the type of the protobuf message
  */
 public class AbstractResponse<R> implements Response {
   private final R message;
   private final ResponseHeader header;
 
-  /** Wraps a message with its header. */
+  /** Wraps a protobuf message and its header. */
   public AbstractResponse(R message, ResponseHeader header) {
     this.message = message;
     this.header = header;
@@ -26,7 +27,7 @@ public class AbstractResponse<R> implements Response {
     return new MessageHeader(header);
   }
 
-  /** Returns the message. */
+  /** Returns the protobuf message. */
   protected final R getResponse() {
     return message;
   }

@@ -1,2 +1,2 @@
-/** Supertypes of jetcd's public types. Programs do not name them. */
+/** Supertypes of jetcd's public types. Applications should not refer to them directly. */
 package io.etcd.jetcd.impl;

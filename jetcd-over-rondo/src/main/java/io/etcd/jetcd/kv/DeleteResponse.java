@@ -9,7 +9,10 @@ import java.util.List;
 public class DeleteResponse extends AbstractResponse<io.etcd.jetcd.api.DeleteRangeResponse> {
   private final List<KeyValue> previous;
 
-  /** Wraps a message whose keys begin with {@code namespace}. */
+  /**
+   * Wraps the protobuf message, and removes the prefix {@code namespace} from the keys that this
+   * response returns.
+   */
   public DeleteResponse(io.etcd.jetcd.api.DeleteRangeResponse message, ByteSequence namespace) {
     super(message, message.getHeader());
     previous = listOf(message.getPrevKvsList(), stored -> new KeyValue(stored, namespace));
@@ -20,7 +23,7 @@ public class DeleteResponse extends AbstractResponse<io.etcd.jetcd.api.DeleteRan
     return getResponse().getDeleted();
   }
 
-  /** Returns the deleted keys with their values, if the option asked for them. */
+  /** Returns the deleted keys and values, if they were requested with {@code withPrevKV(true)}. */
   public List<KeyValue> getPrevKvs() {
     return previous;
   }

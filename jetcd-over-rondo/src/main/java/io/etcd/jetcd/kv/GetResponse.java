@@ -9,7 +9,10 @@ import java.util.List;
 public class GetResponse extends AbstractResponse<io.etcd.jetcd.api.RangeResponse> {
   private final List<KeyValue> found;
 
-  /** Wraps a message whose keys begin with {@code namespace}. */
+  /**
+   * Wraps the protobuf message, and removes the prefix {@code namespace} from the keys that this
+   * response returns.
+   */
   public GetResponse(io.etcd.jetcd.api.RangeResponse message, ByteSequence namespace) {
     super(message, message.getHeader());
     found = listOf(message.getKvsList(), stored -> new KeyValue(stored, namespace));
@@ -20,12 +23,12 @@ public class GetResponse extends AbstractResponse<io.etcd.jetcd.api.RangeRespons
     return found;
   }
 
-  /** Returns whether the limit has left keys out. */
+  /** Returns whether the range has more keys than the limit allowed this response to contain. */
   public boolean isMore() {
     return getResponse().getMore();
   }
 
-  /** Returns the number of keys in the range, whatever the limit. */
+  /** Returns the total number of keys in the range, regardless of the limit. */
   public long getCount() {
     return getResponse().getCount();
   }

@@ -8,18 +8,27 @@ import io.etcd.jetcd.impl.AbstractResponse;
 public class PutResponse extends AbstractResponse<io.etcd.jetcd.api.PutResponse> {
   private final KeyValue previous;
 
-  /** Wraps a message whose keys begin with {@code namespace}. */
+  /**
+   * Wraps the protobuf message, and removes the prefix {@code namespace} from the keys that this
+   * response returns.
+   */
   public PutResponse(io.etcd.jetcd.api.PutResponse message, ByteSequence namespace) {
     super(message, message.getHeader());
     previous = new KeyValue(message.getPrevKv(), namespace);
   }
 
-  /** Returns whether the key existed, and the option asked for its old value. */
+  /**
+   * Returns whether the response includes the previous value. It does if the key existed and the
+   * put used {@code withPrevKV()}.
+   */
   public boolean hasPrevKv() {
     return getResponse().hasPrevKv();
   }
 
-  /** Returns what was overwritten. All its fields are empty unless {@link #hasPrevKv}. */
+  /**
+   * Returns the key and its value before the put. All fields are empty if {@link #hasPrevKv} is
+   * false.
+   */
   public KeyValue getPrevKv() {
     return previous;
   }

@@ -13,7 +13,10 @@ public class TxnResponse extends AbstractResponse<io.etcd.jetcd.api.TxnResponse>
   private final List<DeleteResponse> deletes = new ArrayList<>();
   private final List<TxnResponse> transactions = new ArrayList<>();
 
-  /** Wraps a message whose keys begin with {@code namespace}. */
+  /**
+   * Wraps the protobuf message, and removes the prefix {@code namespace} from the keys that this
+   * response returns.
+   */
   public TxnResponse(io.etcd.jetcd.api.TxnResponse message, ByteSequence namespace) {
     super(message, message.getHeader());
     for (ResponseOp op : message.getResponsesList()) {
@@ -28,27 +31,30 @@ public class TxnResponse extends AbstractResponse<io.etcd.jetcd.api.TxnResponse>
     }
   }
 
-  /** Returns whether all comparisons were true. */
+  /**
+   * Returns whether all conditions were true, so that the {@code Then} branch ran instead of the
+   * {@code Else} branch.
+   */
   public boolean isSucceeded() {
     return getResponse().getSucceeded();
   }
 
-  /** Returns the responses to the gets of the branch that ran, in their order. */
+  /** Returns the responses to the gets in the branch that ran, in order. */
   public List<GetResponse> getGetResponses() {
     return gets;
   }
 
-  /** Returns the responses to the puts of the branch that ran, in their order. */
+  /** Returns the responses to the puts in the branch that ran, in order. */
   public List<PutResponse> getPutResponses() {
     return puts;
   }
 
-  /** Returns the responses to the deletes of the branch that ran, in their order. */
+  /** Returns the responses to the deletes in the branch that ran, in order. */
   public List<DeleteResponse> getDeleteResponses() {
     return deletes;
   }
 
-  /** Returns the responses to the transactions of the branch that ran, in their order. */
+  /** Returns the responses to the nested transactions in the branch that ran, in order. */
   public List<TxnResponse> getTxnResponses() {
     return transactions;
   }

@@ -1,2 +1,2 @@
-/** Responses about keys. */
+/** The response types of the key-value client, {@code KV}. */
 package io.etcd.jetcd.kv;

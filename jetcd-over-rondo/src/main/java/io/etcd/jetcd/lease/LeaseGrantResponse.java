@@ -5,17 +5,19 @@ import io.etcd.jetcd.impl.AbstractResponse;
 /** The response to {@code Lease.grant}. */
 public class LeaseGrantResponse extends AbstractResponse<io.etcd.jetcd.api.LeaseGrantResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public LeaseGrantResponse(io.etcd.jetcd.api.LeaseGrantResponse message) {
     super(message, message.getHeader());
   }
 
-  /** Returns the id of the lease. */
+  /** Returns the lease ID. */
   public long getID() {
     return getResponse().getID();
   }
 
-  /** Returns the time to live in seconds, which may be more than was requested. */
+  /**
+   * Returns the granted time to live (TTL) in seconds, which may be longer than the requested TTL.
+   */
   public long getTTL() {
     return getResponse().getTTL();
   }

@@ -2,21 +2,21 @@ package io.etcd.jetcd.lease;
 
 import io.etcd.jetcd.impl.AbstractResponse;
 
-/** A renewal of a lease. */
+/** The response to one renewal of a lease. */
 public class LeaseKeepAliveResponse
     extends AbstractResponse<io.etcd.jetcd.api.LeaseKeepAliveResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public LeaseKeepAliveResponse(io.etcd.jetcd.api.LeaseKeepAliveResponse message) {
     super(message, message.getHeader());
   }
 
-  /** Returns the id of the lease. */
+  /** Returns the lease ID. */
   public long getID() {
     return getResponse().getID();
   }
 
-  /** Returns the time to live from now on, in seconds. */
+  /** Returns the lease's time to live (TTL) after this renewal, in seconds. */
   public long getTTL() {
     return getResponse().getTTL();
   }

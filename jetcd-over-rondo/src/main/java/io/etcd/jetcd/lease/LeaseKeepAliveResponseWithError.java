@@ -2,20 +2,23 @@ package io.etcd.jetcd.lease;
 
 import io.etcd.jetcd.common.exception.EtcdException;
 
-/** Either a renewal or a failure. No client returns it. */
+/**
+ * Holds either a lease renewal response or an error. This class exists only for compatibility with
+ * jetcd, and no client method returns it.
+ */
 public class LeaseKeepAliveResponseWithError {
-  /** Null after a failure. */
+  /** The response, or null if this object holds an error. */
   public LeaseKeepAliveResponse leaseKeepAliveResponse;
 
-  /** Null after a success. */
+  /** The error, or null if this object holds a response. */
   public EtcdException error;
 
-  /** Creates a success. */
+  /** Creates an instance that holds a response. */
   public LeaseKeepAliveResponseWithError(LeaseKeepAliveResponse success) {
     leaseKeepAliveResponse = success;
   }
 
-  /** Creates a failure. */
+  /** Creates an instance that holds an error. */
   public LeaseKeepAliveResponseWithError(EtcdException failure) {
     error = failure;
   }

@@ -1,6 +1,9 @@
 package io.etcd.jetcd.lease;
 
-/** A lease does not exist. No client throws it: they report {@code NOT_FOUND}. */
+/**
+ * Indicates that a lease does not exist. This class exists only for compatibility with jetcd. The
+ * clients never throw it, and report the code {@code NOT_FOUND} instead.
+ */
 public class NoSuchLeaseException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -1,2 +1,2 @@
-/** Responses about leases. */
+/** The response types of the lease client, {@code Lease}. */
 package io.etcd.jetcd.lease;

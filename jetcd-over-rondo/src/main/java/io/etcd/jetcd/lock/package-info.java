@@ -1,2 +1,2 @@
-/** Responses about locks. */
+/** The response types of the lock client, {@code Lock}. */
 package io.etcd.jetcd.lock;

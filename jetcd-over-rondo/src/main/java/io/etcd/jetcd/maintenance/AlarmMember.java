@@ -11,12 +11,12 @@ public class AlarmMember {
     this.type = type;
   }
 
-  /** Returns the id of the member. */
+  /** Returns the ID of the member that raised the alarm. */
   public long getMemberId() {
     return member;
   }
 
-  /** Returns what is wrong. */
+  /** Returns the type of the alarm. */
   public AlarmType getAlarmType() {
     return type;
   }

@@ -3,11 +3,14 @@ package io.etcd.jetcd.maintenance;
 import io.etcd.jetcd.impl.AbstractResponse;
 import java.util.List;
 
-/** The alarms that were listed or disarmed. */
+/**
+ * The response to {@code Maintenance.listAlarms} or {@code Maintenance.alarmDisarm}, with the
+ * alarms that were listed or cleared.
+ */
 public class AlarmResponse extends AbstractResponse<io.etcd.jetcd.api.AlarmResponse> {
   private final List<AlarmMember> alarms;
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public AlarmResponse(io.etcd.jetcd.api.AlarmResponse message) {
     super(message, message.getHeader());
     alarms = listOf(message.getAlarmsList(), AlarmResponse::alarm);

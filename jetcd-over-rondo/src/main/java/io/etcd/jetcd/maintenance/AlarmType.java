@@ -1,11 +1,11 @@
 package io.etcd.jetcd.maintenance;
 
-/** What an alarm is about. */
+/** The type of an etcd alarm. */
 public enum AlarmType {
-  /** Nothing. */
+  /** No alarm. */
   NONE,
-  /** The database has reached its quota. */
+  /** The database has reached its storage quota. */
   NOSPACE,
-  /** Anything else, such as corrupt data. */
+  /** Any other alarm, such as etcd's {@code CORRUPT} alarm. */
   UNRECOGNIZED
 }

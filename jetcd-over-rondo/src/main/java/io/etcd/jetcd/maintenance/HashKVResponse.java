@@ -5,7 +5,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 /** The response to {@code Maintenance.hashKV}. */
 public class HashKVResponse extends AbstractResponse<io.etcd.jetcd.api.HashKVResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public HashKVResponse(io.etcd.jetcd.api.HashKVResponse message) {
     super(message, message.getHeader());
   }

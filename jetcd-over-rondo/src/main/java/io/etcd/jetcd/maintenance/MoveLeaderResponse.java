@@ -5,7 +5,7 @@ import io.etcd.jetcd.impl.AbstractResponse;
 /** The response to {@code Maintenance.moveLeader}. */
 public class MoveLeaderResponse extends AbstractResponse<io.etcd.jetcd.api.MoveLeaderResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public MoveLeaderResponse(io.etcd.jetcd.api.MoveLeaderResponse message) {
     super(message, message.getHeader());
   }

@@ -1,19 +1,22 @@
 package io.etcd.jetcd.maintenance;
 
-/** Either a piece of a snapshot or a failure. No client returns it. */
+/**
+ * Holds either a snapshot chunk or an error. This class exists only for compatibility with jetcd,
+ * and no client method returns it.
+ */
 public class SnapshotReaderResponseWithError {
-  /** Null after a failure. */
+  /** The response, or null if this object holds an error. */
   public SnapshotResponse snapshotResponse;
 
-  /** Null after a success. */
+  /** The error, or null if this object holds a response. */
   public Exception error;
 
-  /** Creates a success. */
+  /** Creates an instance that holds a response. */
   public SnapshotReaderResponseWithError(SnapshotResponse success) {
     snapshotResponse = success;
   }
 
-  /** Creates a failure. */
+  /** Creates an instance that holds an error. */
   public SnapshotReaderResponseWithError(Exception failure) {
     error = failure;
   }

@@ -6,12 +6,12 @@ import java.util.List;
 /** The response to {@code Maintenance.statusMember}. */
 public class StatusResponse extends AbstractResponse<io.etcd.jetcd.api.StatusResponse> {
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public StatusResponse(io.etcd.jetcd.api.StatusResponse message) {
     super(message, message.getHeader());
   }
 
-  /** Returns the version of etcd. */
+  /** Returns the member's etcd version. */
   public String getVersion() {
     return getResponse().getVersion();
   }
@@ -21,37 +21,37 @@ public class StatusResponse extends AbstractResponse<io.etcd.jetcd.api.StatusRes
     return getResponse().getDbSize();
   }
 
-  /** Returns how many bytes of that file are in use. */
+  /** Returns the number of bytes in the database file that are in use. */
   public long getDbSizeInUse() {
     return getResponse().getDbSizeInUse();
   }
 
-  /** Returns the id of the leader; 0 if the member knows none. */
+  /** Returns the leader's member ID, or 0 if the member does not know of a leader. */
   public long getLeader() {
     return getResponse().getLeader();
   }
 
-  /** Returns the index of the last committed entry. */
+  /** Returns the index of the last committed entry in the member's Raft log. */
   public long getRaftIndex() {
     return getResponse().getRaftIndex();
   }
 
-  /** Returns the index of the last applied entry. */
+  /** Returns the index of the last Raft log entry that the member has applied. */
   public long getRaftAppliedIndex() {
     return getResponse().getRaftAppliedIndex();
   }
 
-  /** Returns the current term. */
+  /** Returns the member's current Raft term. */
   public long getRaftTerm() {
     return getResponse().getRaftTerm();
   }
 
-  /** Returns the alarms and other problems of the member. */
+  /** Returns the alarms and other problems that the member reports. */
   public List<String> getErrorList() {
     return getResponse().getErrorsList();
   }
 
-  /** Returns whether the member has no vote. */
+  /** Returns whether the member is a learner, which receives the data but does not vote. */
   public boolean isLearner() {
     return getResponse().getIsLearner();
   }

@@ -1,2 +1,2 @@
-/** Responses about the state of members. */
+/** The response types of the maintenance client, {@code Maintenance}. */
 package io.etcd.jetcd.maintenance;

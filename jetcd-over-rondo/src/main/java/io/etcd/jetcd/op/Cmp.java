@@ -5,9 +5,12 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.support.Util;
 
-/** A condition of a transaction. */
+/** A transaction condition, which compares one field of a key with a given value. Immutable. */
 public class Cmp {
-  /** How what is stored must relate to the target. */
+  /**
+   * The comparison operator. The stored field is its left operand, and the given value is its right
+   * operand.
+   */
   public enum Op {
     EQUAL,
     GREATER,
@@ -19,7 +22,10 @@ public class Cmp {
   private final Op relation;
   private final CmpTarget<?> target;
 
-  /** Compares a field of {@code key} with {@code target}. */
+  /**
+   * Creates a condition on {@code key}. {@code target} selects the field, and supplies the value to
+   * compare it with.
+   */
   public Cmp(ByteSequence key, Op relation, CmpTarget<?> target) {
     this.key = key.toByteString();
     this.relation = relation;

@@ -5,7 +5,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.api.Compare;
 
 /**
- * A field of a key, and what it is compared with.
+ * The part of a {@link Cmp} that selects a key's field, such as its version, and holds the value to
+ * compare that field with.
  *
  * @param <T> the type of the field
  */
@@ -19,58 +20,63 @@ public abstract class CmpTarget<T> {
     this.operand = operand;
   }
 
-  /** Compares the number of writes since the key was created; 0 if it is missing. */
+  /**
+   * Compares the key's version, which counts its writes since it was created. A missing key has
+   * version 0.
+   */
   public static VersionCmpTarget version(long operand) {
     return new VersionCmpTarget(operand);
   }
 
-  /** Compares the revision that created the key; 0 if it is missing. */
+  /** Compares the revision at which the key was created. For a missing key, that revision is 0. */
   public static CreateRevisionCmpTarget createRevision(long operand) {
     return new CreateRevisionCmpTarget(operand);
   }
 
-  /** Compares the revision of the last write; 0 if the key is missing. */
+  /**
+   * Compares the revision at which the key was last written. For a missing key, that revision is 0.
+   */
   public static ModRevisionCmpTarget modRevision(long operand) {
     return new ModRevisionCmpTarget(operand);
   }
 
-  /** Compares the value, which is always false if the key is missing. */
+  /** Compares the key's value. For a missing key, the condition is false with every operator. */
   public static ValueCmpTarget value(ByteSequence operand) {
     return new ValueCmpTarget(operand.toByteString());
   }
 
-  /** Returns the field. */
+  /** Returns the field to compare. */
   public Compare.CompareTarget getTarget() {
     return field;
   }
 
-  /** Returns what the field is compared with. */
+  /** Returns the value that the field is compared with. */
   public T getTargetValue() {
     return operand;
   }
 
-  /** See {@link CmpTarget#version}. */
+  /** A comparison of a key's version; see {@link CmpTarget#version}. */
   public static final class VersionCmpTarget extends CmpTarget<Long> {
     private VersionCmpTarget(long operand) {
       super(Compare.CompareTarget.VERSION, operand);
     }
   }
 
-  /** See {@link CmpTarget#createRevision}. */
+  /** A comparison of a key's create revision; see {@link CmpTarget#createRevision}. */
   public static final class CreateRevisionCmpTarget extends CmpTarget<Long> {
     private CreateRevisionCmpTarget(long operand) {
       super(Compare.CompareTarget.CREATE, operand);
     }
   }
 
-  /** See {@link CmpTarget#modRevision}. */
+  /** A comparison of a key's mod revision; see {@link CmpTarget#modRevision}. */
   public static final class ModRevisionCmpTarget extends CmpTarget<Long> {
     private ModRevisionCmpTarget(long operand) {
       super(Compare.CompareTarget.MOD, operand);
     }
   }
 
-  /** See {@link CmpTarget#value}. */
+  /** A comparison of a key's value; see {@link CmpTarget#value}. */
   public static final class ValueCmpTarget extends CmpTarget<ByteString> {
     private ValueCmpTarget(ByteString operand) {
       super(Compare.CompareTarget.VALUE, operand);

@@ -32,22 +32,22 @@ public abstract class Op {
     this.key = key;
   }
 
-  /** Writes a key. */
+  /** Returns an operation that writes a key. */
   public static PutOp put(ByteSequence key, ByteSequence value, PutOption option) {
     return new PutOp(key, value, option);
   }
 
-  /** Reads a key or a range. */
+  /** Returns an operation that reads a key or a key range. */
   public static GetOp get(ByteSequence key, GetOption option) {
     return new GetOp(key, option);
   }
 
-  /** Deletes a key or a range. */
+  /** Returns an operation that deletes a key or a key range. */
   public static DeleteOp delete(ByteSequence key, DeleteOption option) {
     return new DeleteOp(key, option);
   }
 
-  /** Nests a transaction. An array that is null counts as empty. */
+  /** Returns an operation that runs a nested transaction. A null array is treated as empty. */
   public static TxnOp txn(Cmp[] conditions, Op[] success, Op[] failure) {
     return new TxnOp(new TxnParts(listOf(conditions), listOf(success), listOf(failure)));
   }
@@ -58,7 +58,7 @@ public abstract class Op {
 
   abstract RequestOp.Builder message(ByteSequence namespace);
 
-  /** See {@link Op#put}. */
+  /** A put in a transaction; see {@link Op#put}. */
   public static final class PutOp extends Op {
     private final ByteSequence value;
     private final PutOption option;
@@ -76,7 +76,7 @@ public abstract class Op {
     }
   }
 
-  /** See {@link Op#get}. */
+  /** A get in a transaction; see {@link Op#get}. */
   public static final class GetOp extends Op {
     private final GetOption option;
 
@@ -92,7 +92,7 @@ public abstract class Op {
     }
   }
 
-  /** See {@link Op#delete}. */
+  /** A delete in a transaction; see {@link Op#delete}. */
   public static final class DeleteOp extends Op {
     private final DeleteOption option;
 
@@ -109,7 +109,7 @@ public abstract class Op {
     }
   }
 
-  /** See {@link Op#txn}. */
+  /** A nested transaction; see {@link Op#txn}. */
   public static final class TxnOp extends Op {
     private final TxnParts parts;
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Collects the parts of a transaction. Not safe for use by many threads. */
+/**
+ * The implementation of {@link Txn}, which collects the conditions and operations until the commit.
+ * Not thread-safe.
+ */
 public class TxnImpl implements Txn {
   private static final List<String> ORDER = List.of("If", "Then", "Else");
 
@@ -26,13 +29,16 @@ public class TxnImpl implements Txn {
     this.namespace = namespace;
   }
 
-  /** Returns an empty transaction that is committed by {@code sender}. */
+  /** Returns an empty transaction whose {@link #commit} passes the request to {@code sender}. */
   public static TxnImpl newTxn(
       Function<TxnRequest, CompletableFuture<TxnResponse>> sender, ByteSequence namespace) {
     return new TxnImpl(sender, namespace);
   }
 
-  /** For the tests that programs keep in this package. */
+  /**
+   * Exists for compatibility with application tests that are placed in this package in order to
+   * call this method.
+   */
   static TxnImpl newTxn(Function<TxnRequest, CompletableFuture<TxnResponse>> sender) {
     return new TxnImpl(sender, ByteSequence.EMPTY);
   }

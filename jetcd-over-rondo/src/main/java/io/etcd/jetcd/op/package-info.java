@@ -1,2 +1,2 @@
-/** The parts of a transaction. */
+/** The conditions and operations that make up a transaction. */
 package io.etcd.jetcd.op;

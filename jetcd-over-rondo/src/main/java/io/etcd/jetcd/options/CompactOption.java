@@ -1,9 +1,9 @@
 package io.etcd.jetcd.options;
 
-/** The options of {@code KV.compact}. Immutable. */
+/** The options for {@code KV.compact}. Immutable. */
 @SuppressWarnings("InlineMeSuggester")
 public final class CompactOption {
-  /** No option is set. */
+  /** The default options. */
   public static final CompactOption DEFAULT = new Builder().build();
 
   private final boolean physical;
@@ -12,7 +12,7 @@ public final class CompactOption {
     physical = chosen.physical;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
@@ -32,19 +32,19 @@ public final class CompactOption {
     return physical;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private boolean physical;
 
     private Builder() {}
 
-    /** Sets {@link CompactOption#isPhysical}. */
+    /** Sets whether the call waits until the old revisions are removed from the database. */
     public Builder withCompactPhysical(boolean physical) {
       this.physical = physical;
       return this;
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public CompactOption build() {
       return new CompactOption(this);
     }

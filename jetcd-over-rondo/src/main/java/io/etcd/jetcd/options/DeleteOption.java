@@ -3,10 +3,10 @@ package io.etcd.jetcd.options;
 import io.etcd.jetcd.ByteSequence;
 import java.util.Optional;
 
-/** The options of {@code KV.delete}. Immutable. */
+/** The options for {@code KV.delete}. Immutable. */
 @SuppressWarnings("InlineMeSuggester")
 public final class DeleteOption {
-  /** No option is set. */
+  /** The default options. */
   public static final DeleteOption DEFAULT = new Builder().build();
 
   private final ByteSequence end;
@@ -21,7 +21,7 @@ public final class DeleteOption {
     idempotent = chosen.idempotent;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
@@ -36,27 +36,33 @@ public final class DeleteOption {
     return builder();
   }
 
-  /** Returns the key after the range; {@code "\0"} for all keys from the first on. */
+  /**
+   * Returns the exclusive end of the key range. The value {@code "\0"} means that the range has no
+   * upper bound.
+   */
   public Optional<ByteSequence> getEndKey() {
     return Optional.ofNullable(end);
   }
 
-  /** Returns whether the key is a prefix, unless the range has an end. */
+  /**
+   * Returns whether the call applies to all keys that begin with the given key. An explicit range
+   * end takes precedence over this option.
+   */
   public boolean isPrefix() {
     return prefix;
   }
 
-  /** Returns whether the response has the deleted keys and values. */
+  /** Returns whether the response includes the deleted keys and values. */
   public boolean isPrevKV() {
     return previous;
   }
 
-  /** Returns whether the write is retried even if it may have been applied. */
+  /** Returns whether a failed write is retried even if it may already have been applied. */
   public boolean isAutoRetry() {
     return idempotent;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private ByteSequence end;
     private boolean prefix;
@@ -65,32 +71,41 @@ public final class DeleteOption {
 
     private Builder() {}
 
-    /** Sets {@link DeleteOption#getEndKey}. */
+    /**
+     * Sets the exclusive end of the key range. The value {@code "\0"} means that the range has no
+     * upper bound.
+     */
     public Builder withRange(ByteSequence end) {
       this.end = end;
       return this;
     }
 
-    /** Sets {@link DeleteOption#isPrefix}. */
+    /**
+     * Sets whether the call applies to all keys that begin with the given key. An explicit range
+     * end takes precedence over this option.
+     */
     public Builder isPrefix(boolean prefix) {
       this.prefix = prefix;
       return this;
     }
 
-    /** Sets {@link DeleteOption#isPrevKV}. */
+    /** Sets whether the response includes the deleted keys and values. */
     public Builder withPrevKV(boolean previous) {
       this.previous = previous;
       return this;
     }
 
-    /** Turns on {@link DeleteOption#isAutoRetry}. */
+    /**
+     * Allows the client to retry a failed write even if it may already have been applied. etcd may
+     * then apply the write twice.
+     */
     public Builder withAutoRetry() {
       idempotent = true;
       return this;
     }
 
     /**
-     * Ends the range after the keys that begin with {@code start}.
+     * Sets the range end to the first key after all keys that begin with {@code start}.
      *
      * @deprecated use {@link #isPrefix}
      */
@@ -99,7 +114,7 @@ public final class DeleteOption {
       return withRange(OptionsUtil.prefixEndOf(start));
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public DeleteOption build() {
       return new DeleteOption(this);
     }

@@ -3,20 +3,20 @@ package io.etcd.jetcd.options;
 import io.etcd.jetcd.ByteSequence;
 import java.util.Optional;
 
-/** The options of {@code KV.get}. Immutable. */
+/** The options for {@code KV.get}. Immutable. */
 @SuppressWarnings("InlineMeSuggester")
 public final class GetOption {
-  /** No option is set. */
+  /** The default options. */
   public static final GetOption DEFAULT = new Builder().build();
 
-  /** The directions of sorting. */
+  /** The order in which the returned keys are sorted. */
   public enum SortOrder {
     NONE,
     ASCEND,
     DESCEND
   }
 
-  /** What keys can be sorted by. */
+  /** The field by which the returned keys are sorted. */
   public enum SortTarget {
     KEY,
     VERSION,
@@ -55,7 +55,7 @@ public final class GetOption {
     maxMod = chosen.maxMod;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
@@ -70,72 +70,81 @@ public final class GetOption {
     return builder();
   }
 
-  /** Returns the key after the range; {@code "\0"} for all keys from the first on. */
+  /**
+   * Returns the exclusive end of the key range. The value {@code "\0"} means that the range has no
+   * upper bound.
+   */
   public Optional<ByteSequence> getEndKey() {
     return Optional.ofNullable(end);
   }
 
-  /** Returns whether the key is a prefix, unless the range has an end. */
+  /**
+   * Returns whether the call applies to all keys that begin with the given key. An explicit range
+   * end takes precedence over this option.
+   */
   public boolean isPrefix() {
     return prefix;
   }
 
-  /** Returns the greatest number of keys to return; 0 for all. */
+  /** Returns the maximum number of keys to return, where 0 means no limit. */
   public long getLimit() {
     return limit;
   }
 
-  /** Returns the revision to read at; 0 for the current one. */
+  /** Returns the revision at which to read, where 0 means the current revision. */
   public long getRevision() {
     return revision;
   }
 
-  /** Returns the direction of sorting. */
+  /** Returns the order in which the keys are sorted. */
   public SortOrder getSortOrder() {
     return order;
   }
 
-  /** Returns what is sorted by. */
+  /** Returns the field by which the keys are sorted. */
   public SortTarget getSortField() {
     return target;
   }
 
-  /** Returns whether a member responds alone, possibly with stale data. */
+  /**
+   * Returns whether the read is serializable, which means that a member answers from its local,
+   * possibly stale data.
+   */
   public boolean isSerializable() {
     return serializable;
   }
 
-  /** Returns whether values are left out. */
+  /** Returns whether the response contains only keys, without their values. */
   public boolean isKeysOnly() {
     return keysOnly;
   }
 
-  /** Returns whether keys are only counted. */
+  /** Returns whether the response contains only the number of keys. */
   public boolean isCountOnly() {
     return countOnly;
   }
 
-  /** Returns the lowest create revision of a returned key; 0 for any. */
+  /** Returns the minimum create revision of the keys to return, where 0 means no minimum. */
   public long getMinCreateRevision() {
     return minCreate;
   }
 
-  /** Returns the highest create revision of a returned key; 0 for any. */
+  /** Returns the maximum create revision of the keys to return, where 0 means no maximum. */
   public long getMaxCreateRevision() {
     return maxCreate;
   }
 
-  /** Returns the lowest mod revision of a returned key; 0 for any. */
+  /** Returns the minimum mod revision of the keys to return, where 0 means no minimum. */
   public long getMinModRevision() {
     return minMod;
   }
 
-  /** Returns the highest mod revision of a returned key; 0 for any. */
+  /** Returns the maximum mod revision of the keys to return, where 0 means no maximum. */
   public long getMaxModRevision() {
     return maxMod;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private ByteSequence end;
     private boolean prefix;
@@ -153,86 +162,95 @@ public final class GetOption {
 
     private Builder() {}
 
-    /** Sets {@link GetOption#getEndKey}. */
+    /**
+     * Sets the exclusive end of the key range. The value {@code "\0"} means that the range has no
+     * upper bound.
+     */
     public Builder withRange(ByteSequence end) {
       this.end = end;
       return this;
     }
 
-    /** Sets {@link GetOption#isPrefix}. */
+    /**
+     * Sets whether the call applies to all keys that begin with the given key. An explicit range
+     * end takes precedence over this option.
+     */
     public Builder isPrefix(boolean prefix) {
       this.prefix = prefix;
       return this;
     }
 
-    /** Sets {@link GetOption#getLimit}. */
+    /** Sets the maximum number of keys to return, where 0 means no limit. */
     public Builder withLimit(long limit) {
       this.limit = limit;
       return this;
     }
 
-    /** Sets {@link GetOption#getRevision}. */
+    /** Sets the revision at which to read, where 0 means the current revision. */
     public Builder withRevision(long revision) {
       this.revision = revision;
       return this;
     }
 
-    /** Sets {@link GetOption#getSortOrder}. */
+    /** Sets the order in which the keys are sorted. */
     public Builder withSortOrder(SortOrder order) {
       this.order = order;
       return this;
     }
 
-    /** Sets {@link GetOption#getSortField}. */
+    /** Sets the field by which the keys are sorted. */
     public Builder withSortField(SortTarget target) {
       this.target = target;
       return this;
     }
 
-    /** Sets {@link GetOption#isSerializable}. */
+    /**
+     * Sets whether the read is serializable, which means that a member answers from its local,
+     * possibly stale data.
+     */
     public Builder withSerializable(boolean serializable) {
       this.serializable = serializable;
       return this;
     }
 
-    /** Sets {@link GetOption#isKeysOnly}. */
+    /** Sets whether the response contains only keys, without their values. */
     public Builder withKeysOnly(boolean keysOnly) {
       this.keysOnly = keysOnly;
       return this;
     }
 
-    /** Sets {@link GetOption#isCountOnly}. */
+    /** Sets whether the response contains only the number of keys. */
     public Builder withCountOnly(boolean countOnly) {
       this.countOnly = countOnly;
       return this;
     }
 
-    /** Sets {@link GetOption#getMinCreateRevision}. */
+    /** Sets the minimum create revision of the keys to return, where 0 means no minimum. */
     public Builder withMinCreateRevision(long minCreate) {
       this.minCreate = minCreate;
       return this;
     }
 
-    /** Sets {@link GetOption#getMaxCreateRevision}. */
+    /** Sets the maximum create revision of the keys to return, where 0 means no maximum. */
     public Builder withMaxCreateRevision(long maxCreate) {
       this.maxCreate = maxCreate;
       return this;
     }
 
-    /** Sets {@link GetOption#getMinModRevision}. */
+    /** Sets the minimum mod revision of the keys to return, where 0 means no minimum. */
     public Builder withMinModRevision(long minMod) {
       this.minMod = minMod;
       return this;
     }
 
-    /** Sets {@link GetOption#getMaxModRevision}. */
+    /** Sets the maximum mod revision of the keys to return, where 0 means no maximum. */
     public Builder withMaxModRevision(long maxMod) {
       this.maxMod = maxMod;
       return this;
     }
 
     /**
-     * Ends the range after the keys that begin with {@code start}.
+     * Sets the range end to the first key after all keys that begin with {@code start}.
      *
      * @deprecated use {@link #isPrefix}
      */
@@ -241,7 +259,7 @@ public final class GetOption {
       return withRange(OptionsUtil.prefixEndOf(start));
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public GetOption build() {
       return new GetOption(this);
     }

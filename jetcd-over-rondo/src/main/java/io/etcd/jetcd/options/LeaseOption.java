@@ -1,9 +1,9 @@
 package io.etcd.jetcd.options;
 
-/** The options of {@code Lease.timeToLive}. Immutable. */
+/** The options for {@code Lease.timeToLive}. Immutable. */
 @SuppressWarnings("InlineMeSuggester")
 public class LeaseOption {
-  /** No option is set. */
+  /** The default options. */
   public static final LeaseOption DEFAULT = new Builder().build();
 
   private final boolean keys;
@@ -12,7 +12,7 @@ public class LeaseOption {
     keys = chosen.keys;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
@@ -27,24 +27,24 @@ public class LeaseOption {
     return builder();
   }
 
-  /** Returns whether the response has the keys of the lease. */
+  /** Returns whether the response lists the keys that are attached to the lease. */
   public boolean isAttachedKeys() {
     return keys;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private boolean keys;
 
     private Builder() {}
 
-    /** Turns on {@link LeaseOption#isAttachedKeys}. */
+    /** Makes the response list the keys that are attached to the lease. */
     public Builder withAttachedKeys() {
       keys = true;
       return this;
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public LeaseOption build() {
       return new LeaseOption(this);
     }

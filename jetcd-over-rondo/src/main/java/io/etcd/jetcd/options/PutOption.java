@@ -1,9 +1,9 @@
 package io.etcd.jetcd.options;
 
-/** The options of {@code KV.put}. Immutable. */
+/** The options for {@code KV.put}. Immutable. */
 @SuppressWarnings("InlineMeSuggester")
 public final class PutOption {
-  /** No option is set. */
+  /** The default options. */
   public static final PutOption DEFAULT = new Builder().build();
 
   private final long lease;
@@ -16,7 +16,7 @@ public final class PutOption {
     idempotent = chosen.idempotent;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
@@ -31,22 +31,22 @@ public final class PutOption {
     return builder();
   }
 
-  /** Returns the lease with which the key is deleted; 0 for none. */
+  /** Returns the ID of the lease to attach the key to, where 0 means no lease. */
   public long getLeaseId() {
     return lease;
   }
 
-  /** Returns whether the response has the old value. */
+  /** Returns whether the response includes the key's previous value. */
   public boolean getPrevKV() {
     return previous;
   }
 
-  /** Returns whether the write is retried even if it may have been applied. */
+  /** Returns whether a failed write is retried even if it may already have been applied. */
   public boolean isAutoRetry() {
     return idempotent;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private long lease;
     private boolean previous;
@@ -54,25 +54,28 @@ public final class PutOption {
 
     private Builder() {}
 
-    /** Sets {@link PutOption#getLeaseId}. */
+    /** Sets the ID of the lease to attach the key to, where 0 means no lease. */
     public Builder withLeaseId(long lease) {
       this.lease = lease;
       return this;
     }
 
-    /** Turns on {@link PutOption#getPrevKV}. */
+    /** Makes the response include the key's previous value. */
     public Builder withPrevKV() {
       previous = true;
       return this;
     }
 
-    /** Turns on {@link PutOption#isAutoRetry}. */
+    /**
+     * Allows the client to retry a failed write even if it may already have been applied. etcd may
+     * then apply the write twice.
+     */
     public Builder withAutoRetry() {
       idempotent = true;
       return this;
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public PutOption build() {
       return new PutOption(this);
     }

@@ -1,8 +1,8 @@
 package io.etcd.jetcd.options;
 
-/** The options of {@code KV.txn}. Immutable. */
+/** The options for {@code KV.txn}. Immutable. */
 public final class TxnOption {
-  /** No option is set. */
+  /** The default options. */
   public static final TxnOption DEFAULT = new Builder().build();
 
   private final boolean idempotent;
@@ -11,29 +11,32 @@ public final class TxnOption {
     idempotent = chosen.idempotent;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Returns whether the write is retried even if it may have been applied. */
+  /** Returns whether a failed write is retried even if it may already have been applied. */
   public boolean isAutoRetry() {
     return idempotent;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private boolean idempotent;
 
     private Builder() {}
 
-    /** Turns on {@link TxnOption#isAutoRetry}. */
+    /**
+     * Allows the client to retry a failed write even if it may already have been applied. etcd may
+     * then apply the write twice.
+     */
     public Builder withAutoRetry() {
       idempotent = true;
       return this;
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public TxnOption build() {
       return new TxnOption(this);
     }

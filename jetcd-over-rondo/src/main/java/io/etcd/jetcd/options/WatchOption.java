@@ -3,10 +3,10 @@ package io.etcd.jetcd.options;
 import io.etcd.jetcd.ByteSequence;
 import java.util.Optional;
 
-/** The options of {@code Watch.watch}. Immutable. */
+/** The options for {@code Watch.watch}. Immutable. */
 @SuppressWarnings("InlineMeSuggester")
 public final class WatchOption {
-  /** No option is set. */
+  /** The default options. */
   public static final WatchOption DEFAULT = new Builder().build();
 
   private final ByteSequence end;
@@ -31,7 +31,7 @@ public final class WatchOption {
     requiresLeader = chosen.requiresLeader;
   }
 
-  /** Returns a builder on which no option is set. */
+  /** Returns a builder that starts with the default options. */
   public static Builder builder() {
     return new Builder();
   }
@@ -46,55 +46,63 @@ public final class WatchOption {
     return builder();
   }
 
-  /** Returns the key after the range; {@code "\0"} for all keys from the first on. */
+  /**
+   * Returns the exclusive end of the key range. The value {@code "\0"} means that the range has no
+   * upper bound.
+   */
   public Optional<ByteSequence> getEndKey() {
     return Optional.ofNullable(end);
   }
 
-  /** Returns whether the key is a prefix, unless the range has an end. */
+  /**
+   * Returns whether the call applies to all keys that begin with the given key. An explicit range
+   * end takes precedence over this option.
+   */
   public boolean isPrefix() {
     return prefix;
   }
 
-  /** Returns the first revision to deliver; 0 for changes from now on. */
+  /**
+   * Returns the revision at which the watch starts, where 0 means that it reports only future
+   * changes.
+   */
   public long getRevision() {
     return startRevision;
   }
 
-  /** Returns whether events have the old value. */
+  /** Returns whether each event includes the key's previous value. */
   public boolean isPrevKV() {
     return previous;
   }
 
-  /** Returns whether a quiet watch reports the current revision from time to time. */
+  /** Returns whether an idle watch periodically reports the current revision. */
   public boolean isProgressNotify() {
     return progress;
   }
 
-  /** Returns whether the first response says that the watch has begun. */
+  /** Returns whether the listener first receives a notification that the watch has been created. */
   public boolean isCreatedNotify() {
     return creation;
   }
 
-  /** Returns whether puts are left out. */
+  /** Returns whether put events are filtered out. */
   public boolean isNoPut() {
     return noPuts;
   }
 
-  /** Returns whether deletions are left out. */
+  /** Returns whether delete events are filtered out. */
   public boolean isNoDelete() {
     return noDeletes;
   }
 
   /**
-   * Returns whether a leader was required. Every watch leaves a member that has none, and does not
-   * end for that.
+   * Returns the value that was passed to {@link Builder#withRequireLeader}, which has no effect.
    */
   public boolean withRequireLeader() {
     return requiresLeader;
   }
 
-  /** Builds options. Not safe for use by many threads. */
+  /** A builder for these options. Not thread-safe. */
   public static final class Builder {
     private ByteSequence end;
     private boolean prefix;
@@ -108,62 +116,74 @@ public final class WatchOption {
 
     private Builder() {}
 
-    /** Sets {@link WatchOption#getEndKey}. */
+    /**
+     * Sets the exclusive end of the key range. The value {@code "\0"} means that the range has no
+     * upper bound.
+     */
     public Builder withRange(ByteSequence end) {
       this.end = end;
       return this;
     }
 
-    /** Sets {@link WatchOption#isPrefix}. */
+    /**
+     * Sets whether the call applies to all keys that begin with the given key. An explicit range
+     * end takes precedence over this option.
+     */
     public Builder isPrefix(boolean prefix) {
       this.prefix = prefix;
       return this;
     }
 
-    /** Sets {@link WatchOption#getRevision}. */
+    /**
+     * Sets the revision at which the watch starts, where 0 means that it reports only future
+     * changes.
+     */
     public Builder withRevision(long startRevision) {
       this.startRevision = startRevision;
       return this;
     }
 
-    /** Sets {@link WatchOption#isPrevKV}. */
+    /** Sets whether each event includes the key's previous value. */
     public Builder withPrevKV(boolean previous) {
       this.previous = previous;
       return this;
     }
 
-    /** Sets {@link WatchOption#isProgressNotify}. */
+    /** Sets whether an idle watch periodically reports the current revision. */
     public Builder withProgressNotify(boolean progress) {
       this.progress = progress;
       return this;
     }
 
-    /** Sets {@link WatchOption#isCreatedNotify}. */
+    /** Sets whether the listener first receives a notification that the watch has been created. */
     public Builder withCreateNotify(boolean creation) {
       this.creation = creation;
       return this;
     }
 
-    /** Sets {@link WatchOption#isNoPut}. */
+    /** Sets whether put events are filtered out. */
     public Builder withNoPut(boolean noPuts) {
       this.noPuts = noPuts;
       return this;
     }
 
-    /** Sets {@link WatchOption#isNoDelete}. */
+    /** Sets whether delete events are filtered out. */
     public Builder withNoDelete(boolean noDeletes) {
       this.noDeletes = noDeletes;
       return this;
     }
 
-    /** Sets {@link WatchOption#withRequireLeader}. */
+    /**
+     * Has no effect, except that the client logs a warning. If a watch's member has no leader, the
+     * watch always fails over and resumes, instead of calling {@code onError}.
+     */
     public Builder withRequireLeader(boolean requiresLeader) {
       this.requiresLeader = requiresLeader;
       return this;
     }
 
     /**
-     * Ends the range after the keys that begin with {@code start}.
+     * Sets the range end to the first key after all keys that begin with {@code start}.
      *
      * @deprecated use {@link #isPrefix}
      */
@@ -172,7 +192,7 @@ public final class WatchOption {
       return withRange(OptionsUtil.prefixEndOf(start));
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public WatchOption build() {
       return new WatchOption(this);
     }

@@ -1,2 +1,2 @@
-/** The options of calls. */
+/** The option classes for gets, puts, deletes, transactions, compactions, watches and leases. */
 package io.etcd.jetcd.options;

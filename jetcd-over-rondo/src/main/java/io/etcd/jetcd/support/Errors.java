@@ -3,16 +3,22 @@ package io.etcd.jetcd.support;
 import io.grpc.Status;
 import java.util.List;
 
-/** Classifies gRPC statuses for programs. Rondo retries by rules of its own. */
+/**
+ * Static methods with which an application can classify gRPC statuses. The client does not use
+ * them, because Rondo has its own retry rules.
+ */
 @SuppressWarnings("InlineMeSuggester")
 public final class Errors {
-  /** What etcd says when a member has no leader. */
+  /** etcd's error message when a member has no leader. */
   public static final String NO_LEADER_ERROR_MESSAGE = "etcdserver: no leader";
 
-  /** What etcd says about an unknown or expired token. */
+  /** etcd's error message for an authentication token that is unknown or has expired. */
   public static final String INVALID_AUTH_TOKEN_ERROR_MESSAGE = "etcdserver: invalid auth token";
 
-  /** What etcd says about a token that is older than the last change of users or roles. */
+  /**
+   * etcd's error message for an authentication token that was issued before the last change to
+   * users or roles.
+   */
   public static final String ERROR_AUTH_STORE_OLD = "etcdserver: revision of auth store is old";
 
   private Errors() {}
@@ -25,34 +31,43 @@ public final class Errors {
     return has(status, codes) && text.equals(status.getDescription());
   }
 
-  /** Returns whether a member has no leader. */
+  /** Returns whether the status reports that a member has no leader. */
   public static boolean isNoLeaderError(Status status) {
     return says(status, NO_LEADER_ERROR_MESSAGE, Status.Code.UNAVAILABLE);
   }
 
-  /** Returns whether a token is unknown or has expired. */
+  /** Returns whether the error reports that the authentication token is unknown or has expired. */
   public static boolean isInvalidTokenError(Status status) {
     return says(
         status, INVALID_AUTH_TOKEN_ERROR_MESSAGE, Status.Code.UNKNOWN, Status.Code.UNAUTHENTICATED);
   }
 
-  /** Returns whether a token is unknown or has expired. */
+  /** Returns whether the error reports that the authentication token is unknown or has expired. */
   public static boolean isInvalidTokenError(Throwable failure) {
     return isInvalidTokenError(Status.fromThrowable(failure));
   }
 
-  /** Returns whether users or roles have changed since a token was issued. */
+  /**
+   * Returns whether the error reports that users or roles have changed since the authentication
+   * token was issued.
+   */
   public static boolean isAuthStoreExpired(Status status) {
     return says(
         status, ERROR_AUTH_STORE_OLD, Status.Code.INVALID_ARGUMENT, Status.Code.UNAUTHENTICATED);
   }
 
-  /** Returns whether users or roles have changed since a token was issued. */
+  /**
+   * Returns whether the error reports that users or roles have changed since the authentication
+   * token was issued.
+   */
   public static boolean isAuthStoreExpired(Throwable failure) {
     return isAuthStoreExpired(Status.fromThrowable(failure));
   }
 
-  /** Returns whether a request was refused only for its token. */
+  /**
+   * Returns whether etcd rejected a request only because of its authentication token, so that any
+   * request is safe to retry.
+   */
   public static boolean isAlwaysSafeToRetry(Status status) {
     return isAuthStoreExpired(status) || isInvalidTokenError(status);
   }
@@ -62,13 +77,13 @@ public final class Errors {
     return isAlwaysSafeToRetry(status);
   }
 
-  /** Returns whether an idempotent request is worth a retry. */
+  /** Returns whether an idempotent request that failed with this status is worth retrying. */
   public static boolean isRetryableForSafeRedoOp(Status status) {
     return isAlwaysSafeToRetry(status) || has(status, Status.Code.UNAVAILABLE);
   }
 
   /**
-   * Returns whether an idempotent request is worth a retry.
+   * Returns whether an idempotent request that failed with this status is worth retrying.
    *
    * @deprecated the old name of {@link #isRetryableForSafeRedoOp}
    */
@@ -77,7 +92,10 @@ public final class Errors {
     return isRetryableForSafeRedoOp(status);
   }
 
-  /** Returns whether a stream that has ended so is not worth opening again. */
+  /**
+   * Returns whether a stream that failed with this status should not be reopened. This is true for
+   * all codes except {@code INTERNAL} and {@code UNAVAILABLE}.
+   */
   public static boolean isHaltError(Status status) {
     return !has(status, Status.Code.INTERNAL, Status.Code.UNAVAILABLE);
   }

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import java.util.function.Supplier;
 
 /**
- * Creates a client when it is first needed, and again after it was closed. Safe for use by many
- * threads.
+ * A supplier that creates a client on first use, and then keeps returning that client. Closing the
+ * supplier closes the client, and the next {@link #get} creates a new one. Thread-safe.
  *
  * @param <T> the type of the client
  */

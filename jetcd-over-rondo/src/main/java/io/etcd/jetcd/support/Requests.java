@@ -11,11 +11,11 @@ import io.etcd.jetcd.options.OptionsUtil;
 import io.etcd.jetcd.options.PutOption;
 import java.util.Optional;
 
-/** Makes etcd's requests of keys and options. */
+/** Builds etcd's protobuf requests from a key, its options and a namespace. */
 public final class Requests {
   private Requests() {}
 
-  /** Returns the request of a get. */
+  /** Returns the protobuf request for a get. */
   public static RangeRequest mapRangeRequest(
       ByteSequence key, GetOption option, ByteSequence namespace) {
     return RangeRequest.newBuilder()
@@ -35,7 +35,7 @@ public final class Requests {
         .build();
   }
 
-  /** Returns the request of a put. */
+  /** Returns the protobuf request for a put. */
   public static PutRequest mapPutRequest(
       ByteSequence key, ByteSequence value, PutOption option, ByteSequence namespace) {
     return PutRequest.newBuilder()
@@ -46,7 +46,7 @@ public final class Requests {
         .build();
   }
 
-  /** Returns the request of a delete. */
+  /** Returns the protobuf request for a delete. */
   public static DeleteRangeRequest mapDeleteRequest(
       ByteSequence key, DeleteOption option, ByteSequence namespace) {
     return DeleteRangeRequest.newBuilder()
@@ -56,7 +56,10 @@ public final class Requests {
         .build();
   }
 
-  /** Returns the end as it is sent; empty for a single key. An explicit end wins over a prefix. */
+  /**
+   * Returns the request's range end, which is empty for a single key. An explicit end takes
+   * precedence over {@code isPrefix}.
+   */
   private static ByteString rangeEnd(
       ByteSequence key, Optional<ByteSequence> end, boolean isPrefix, ByteSequence namespace) {
     if (end.isEmpty() && !isPrefix) {

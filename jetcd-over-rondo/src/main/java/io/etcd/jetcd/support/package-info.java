@@ -1,2 +1,2 @@
-/** Functions that jetcd offers to programs. */
+/** Helper classes that jetcd provides for applications. */
 package io.etcd.jetcd.support;

@@ -2,7 +2,7 @@ package io.etcd.jetcd.watch;
 
 import io.etcd.jetcd.KeyValue;
 
-/** A change of a key. */
+/** A change to one key, as reported by a watch. */
 public class WatchEvent {
   /** The kinds of changes. */
   public enum EventType {
@@ -22,14 +22,17 @@ public class WatchEvent {
     this.type = type;
   }
 
-  /** Returns the key after the change; a deleted one has only its mod revision. */
+  /**
+   * Returns the key and its value after the change. For a deletion, only the key and the mod
+   * revision are set.
+   */
   public KeyValue getKeyValue() {
     return after;
   }
 
   /**
-   * Returns the key before the change. All its fields are empty unless it existed and the option
-   * asked for it.
+   * Returns the key and its value before the change. All fields are empty if the key did not exist,
+   * or if the watch was not started with {@code withPrevKV(true)}.
    */
   public KeyValue getPrevKV() {
     return before;

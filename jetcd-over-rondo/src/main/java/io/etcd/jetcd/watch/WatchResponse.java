@@ -6,17 +6,23 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.impl.AbstractResponse;
 import java.util.List;
 
-/** Changes that a watch has seen, or a notification without any. */
+/**
+ * A response from a watch. It contains events, or else is a creation or progress notification
+ * without events.
+ */
 public class WatchResponse extends AbstractResponse<io.etcd.jetcd.api.WatchResponse> {
   private final List<WatchEvent> changes;
 
-  /** Wraps a message whose keys begin with {@code namespace}. */
+  /**
+   * Wraps the protobuf message, and removes the prefix {@code namespace} from the keys that this
+   * response returns.
+   */
   public WatchResponse(io.etcd.jetcd.api.WatchResponse message, ByteSequence namespace) {
     super(message, message.getHeader());
     changes = listOf(message.getEventsList(), change -> event(change, namespace));
   }
 
-  /** Wraps a message. */
+  /** Wraps the protobuf message. */
   public WatchResponse(io.etcd.jetcd.api.WatchResponse message) {
     this(message, ByteSequence.EMPTY);
   }
@@ -28,17 +34,22 @@ public class WatchResponse extends AbstractResponse<io.etcd.jetcd.api.WatchRespo
         WatchEvent.EventType.valueOf(change.getType().name()));
   }
 
-  /** Returns the changes, oldest first. */
+  /** Returns the events, oldest first. */
   public List<WatchEvent> getEvents() {
     return changes;
   }
 
-  /** Returns whether this says only that all changes up to the header's revision were delivered. */
+  /**
+   * Returns whether this is a progress notification, which has no events, and confirms that all
+   * events up to the header's revision have been delivered.
+   */
   public boolean isProgressNotify() {
     return isProgressNotify(getResponse());
   }
 
-  /** Returns {@link #isProgressNotify()} for a message. */
+  /**
+   * Returns whether a protobuf message is a {@linkplain #isProgressNotify() progress notification}.
+   */
   public static boolean isProgressNotify(io.etcd.jetcd.api.WatchResponse message) {
     boolean isStartOrEnd =
         message.getCreated() || message.getCanceled() || message.getCompactRevision() != 0;
@@ -47,12 +58,12 @@ public class WatchResponse extends AbstractResponse<io.etcd.jetcd.api.WatchRespo
         && message.getHeader().getRevision() != 0;
   }
 
-  /** Returns whether this says that the watch has begun. */
+  /** Returns whether this is the notification that the watch has been created. */
   public boolean isCreatedNotify() {
     return isCreatedNotify(getResponse());
   }
 
-  /** Returns {@link #isCreatedNotify()} for a message. */
+  /** Returns whether a protobuf message is the notification that a watch has been created. */
   public static boolean isCreatedNotify(io.etcd.jetcd.api.WatchResponse message) {
     return !message.getCanceled() && message.getCreated();
   }

@@ -1,2 +1,2 @@
-/** Responses and events of watches. */
+/** The response and event types of the watch client, {@code Watch}. */
 package io.etcd.jetcd.watch;

@@ -10,29 +10,36 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The chains of exceptions with which jetcd's clients fail. Programs cast to them and count their
- * links, so each is kept as it is. Rondo's exception is added at the end.
+ * The ways in which jetcd's clients wrap a failure in exceptions. Applications cast these
+ * exceptions, and rely on their positions in the cause chain, so the bridge reproduces each chain
+ * exactly. Rondo's own exception is appended as a further cause.
  */
 public enum FailureStyle {
-  /** gRPC's exception. Callbacks get it inside a {@link CompletionException}. */
+  /**
+   * Fails with gRPC's {@link StatusRuntimeException}. Callbacks receive it wrapped in a {@link
+   * CompletionException}.
+   */
   STATUS,
   /**
-   * As {@link #STATUS}, but errors of etcd have the code {@code UNKNOWN}, as from etcd's lock
-   * service.
+   * Like {@link #STATUS}, but etcd's errors have the status code {@code UNKNOWN}, as they do when
+   * they come from etcd's lock service.
    */
   LOCK,
-  /** As {@link #LOCK}, but with jetcd's exception in front of gRPC's. */
+  /** Like {@link #LOCK}, but gRPC's exception is wrapped in jetcd's {@code EtcdException}. */
   ELECTION,
-  /** jetcd's exception, which callbacks get as it is. */
+  /**
+   * Fails with jetcd's {@code EtcdException}. Callbacks receive it without a {@link
+   * CompletionException} around it.
+   */
   ADMINISTRATION;
 
-  /** Returns what a future is completed with. */
+  /** Converts a failure to the exception with which the application's future is completed. */
   Throwable forFuture(Throwable failure) {
     Throwable converted = convert(failure);
     return this == ADMINISTRATION ? converted : new CompletionException(converted);
   }
 
-  /** Returns what the listener of a stream gets. */
+  /** Converts a failure to the exception that is passed to a listener's {@code onError}. */
   public static Throwable forListener(Throwable failure) {
     return EtcdExceptionFactory.toEtcdException(ADMINISTRATION.convert(failure));
   }
@@ -53,7 +60,11 @@ public enum FailureStyle {
     return isGrpc ? grpc : EtcdExceptionFactory.toEtcdException(status.withCause(grpc));
   }
 
-  /** Returns whether etcd meets this error in the service, and not before it is called. */
+  /**
+   * Returns whether etcd would raise this error inside its lock or election service, where it
+   * becomes {@code UNKNOWN}. Errors that are raised before the service is called keep their status
+   * code.
+   */
   private static boolean isFromService(Code code) {
     return switch (code) {
       case NO_LEADER, NOT_SUPPORTED_FOR_LEARNER, AUTH_FAILED -> false;

@@ -6,18 +6,21 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.internal.Advice;
 import io.grpc.Status;
 
-/** Turns Rondo's exceptions back into the statuses that jetcd's users branch on. */
+/** Converts Rondo's exceptions back to the gRPC statuses that jetcd applications check for. */
 final class GrpcStatuses {
   private GrpcStatuses() {}
 
-  /** Returns the code and the exact text of the server, if it has responded. */
+  /**
+   * Returns the status for a failure. If the server has responded with an error, the status has the
+   * server's code and exact text.
+   */
   static Status of(EtcdException failure) {
     if (failure.code() == Code.REQUEST_TOO_LARGE
-        && failure.reason().startsWith("grpc:")) { // refused before etcd saw it
+        && failure.reason().startsWith("grpc:")) { // gRPC rejected it before etcd saw it
       return Status.RESOURCE_EXHAUSTED.withDescription(failure.reason()).withCause(failure);
     }
     Status status = code(failure.code()).withDescription(description(failure)).withCause(failure);
-    // jetcd reports a refused login so, with the response of the server as the cause.
+    // jetcd reports a rejected login as UNAUTHENTICATED, with the server's response as the cause.
     return failure.code() == Code.AUTH_FAILED
         ? Status.UNAUTHENTICATED
             .withDescription(status.getDescription())
@@ -27,7 +30,7 @@ final class GrpcStatuses {
 
   private static String description(EtcdException failure) {
     String text = failure.code().text();
-    // A proxy's 403 has this code too.
+    // An HTTP 403 from a proxy is also PERMISSION_DENIED, but must not be given etcd's text.
     if (text != null
         && (failure.code() != Code.PERMISSION_DENIED
             || !failure.reason().contains("HTTP status code"))) {
@@ -35,7 +38,8 @@ final class GrpcStatuses {
     }
     boolean isUnknown =
         failure instanceof OutcomeUnknownException unknown
-            && unknown.mayStillBeApplied(); // the others say it themselves
+            // the message of any other unknown outcome already says so
+            && unknown.mayStillBeApplied();
     return isUnknown
         ? Advice.UnknownOutcome.removeFrom(failure.reason()) + "; the request may have been applied"
         : failure.reason();
@@ -47,7 +51,7 @@ final class GrpcStatuses {
       case COMPACTED, FUTURE_REVISION, LEASE_TTL_TOO_LARGE, OUT_OF_RANGE -> Status.OUT_OF_RANGE;
       case LEASE_NOT_FOUND, MEMBER_NOT_FOUND, NOT_FOUND -> Status.NOT_FOUND;
       case CLUSTER_ID_MISMATCH, NOT_LEADER, BAD_LEADER_TRANSFEREE -> Status.FAILED_PRECONDITION;
-      // etcd defines codes for these two, but does not send them
+      // etcd defines status codes for these two errors, but actually sends UNKNOWN.
       case TOO_MANY_REQUESTS, MEMBER_NOT_ENOUGH_STARTED -> Status.UNKNOWN;
       case RESPONSE_TOO_LARGE -> Status.RESOURCE_EXHAUSTED;
       case INVALID_AUTH_TOKEN, UNAUTHENTICATED -> Status.UNAUTHENTICATED;

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A call that starts later. As with the call itself, a cancel fails once it has its result. */
+/**
+ * The future of a call that {@link WatchBarrier} holds back and starts later. As with the
+ * underlying call, {@link #cancel} returns false once the call has a result.
+ */
 final class HeldCall<T> extends CompletableFuture<T> implements Blocking.Awaited {
   private final Supplier<CompletableFuture<T>> operation;
 
@@ -49,7 +52,10 @@ final class HeldCall<T> extends CompletableFuture<T> implements Blocking.Awaited
             });
   }
 
-  /** Keeps the call from starting. Returns it if it has started already. */
+  /**
+   * Prevents the call from starting. Returns the call if it has already started, and null
+   * otherwise.
+   */
   private synchronized @Nullable CompletableFuture<T> withdraw() {
     isWithdrawn = true;
     return call;
@@ -65,7 +71,9 @@ final class HeldCall<T> extends CompletableFuture<T> implements Blocking.Awaited
   public boolean cancel(boolean mayInterruptIfRunning) {
     CompletableFuture<T> started = withdraw();
     if (started != null && !started.cancel(mayInterruptIfRunning)) {
-      follow(started); // the other thread may not have passed its result on yet
+      // The call is done, but the thread that completed it may not have copied the result to this
+      // future yet.
+      follow(started);
     }
     return super.cancel(mayInterruptIfRunning);
   }

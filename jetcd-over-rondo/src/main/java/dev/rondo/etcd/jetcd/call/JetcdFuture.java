@@ -16,19 +16,24 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The future that a program holds. Ending it early cancels the call, unless that has ended: then
- * its result wins, so that nobody holds a lock without being told.
+ * The future that the bridge returns to the application.
  *
- * <p>Callbacks may block, so they run on an executor. But jetcd has no blocking calls, and most
- * programs only wait for the future. Such a thread waits for the call itself, which saves the
- * detour over a third thread.
+ * <p>If the application cancels or completes this future, the underlying call is cancelled. If that
+ * call has already finished, however, the call's result wins. Otherwise an application could
+ * acquire a lock without ever learning of it.
+ *
+ * <p>Callbacks may block, so this future is normally completed on an executor. But jetcd has no
+ * blocking API, so most applications simply call {@code get} or {@code join}. In that case, the
+ * calling thread waits directly for the underlying call, which saves the hand-off through an
+ * executor thread.
  */
 final class JetcdFuture<T> extends CompletableFuture<T> {
   private final CompletableFuture<T> call;
   private final FailureStyle style;
   private final Executor executor;
   private final Scheduler scheduler;
-  private final AtomicInteger waiters = new AtomicInteger(); // each finishes this when it wakes up
+  // The number of threads in awaitCall. Each of them completes this future when it wakes up.
+  private final AtomicInteger waiters = new AtomicInteger();
 
   private JetcdFuture(
       CompletableFuture<T> call, FailureStyle style, Executor executor, Scheduler scheduler) {
@@ -38,7 +43,7 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
     this.style = style;
   }
 
-  /** Returns the future for a call, which may complete on any thread. */
+  /** Wraps {@code call}, which may be completed on any thread, including an I/O thread. */
   static <T> JetcdFuture<T> of(
       CompletableFuture<T> call, FailureStyle style, Executor executor, Scheduler scheduler) {
     JetcdFuture<T> future = new JetcdFuture<>(call, style, executor, scheduler);
@@ -52,7 +57,10 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Takes over the outcome of the call, if there is one. */
+  /**
+   * Completes this future with the call's result or failure. Does nothing if the call is still
+   * running or was cancelled.
+   */
   private void finish() {
     if (!call.isDone() || call.isCancelled()) {
       return;
@@ -64,7 +72,10 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
     }
   }
 
-  /** Cancels the call unless it has ended, and fails for this reason. Called on any thread. */
+  /**
+   * Cancels the call, and fails this future with the given code and detail. Does nothing if the
+   * call has already finished. May be called on any thread.
+   */
   void giveUp(Code code, String detail) {
     if (!call.isDone() && call.cancel(true)) {
       EtcdException failure = Blocking.abandoned(call, code, detail, new TimeoutException(detail));
@@ -93,7 +104,10 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
     return super.join();
   }
 
-  /** Waits for the call, unless there are callbacks that belong on the executor. */
+  /**
+   * Waits directly for the call, and then completes this future on the current thread. Does nothing
+   * if this future has callbacks, because those must run on the executor.
+   */
   private void awaitCall(Callable<T> wait) {
     if (isDone() || getNumberOfDependents() > 0) {
       return;

@@ -11,25 +11,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Ends calls that wait for a leader for too long. jetcd sends its calls to any member, which ends
- * them after seven seconds without a quorum. Ours wait in the client, where nothing else would tell
- * the program. Safe for use by many threads.
+ * Fails calls that have waited too long for an etcd leader. Thread-safe.
+ *
+ * <p>jetcd sends a call to any member, and a member without a quorum fails the call after 7 s. The
+ * bridge's calls wait in the client instead, and have no timeout by default. Without this limit,
+ * the application would never learn that the cluster has no leader.
  */
 public final class LeaderlessLimit {
   private final Calls calls;
-  private final long limit; // in seconds, like all times here
+  private final long limit; // in seconds, like all times in this class
   private final Map<JetcdFuture<?>, Long> startTimes = new ConcurrentHashMap<>();
   private final AtomicBoolean isTicking = new AtomicBoolean();
-  private final AtomicLong now = new AtomicLong(); // stands still while there are no calls
+  // A clock that counts one-second ticks. It stops while no calls are in flight.
+  private final AtomicLong now = new AtomicLong();
   private volatile long leaderlessSince;
 
-  /** Creates a limit for the calls over one connection. */
+  /** Creates a limit for the calls on one connection. */
   public LeaderlessLimit(Calls calls, Duration limit) {
     this.calls = calls;
     this.limit = limit.toSeconds();
   }
 
-  /** Limits the future of {@code call}. */
+  /** Applies the limit to {@code future} until its underlying {@code call} completes. */
   void add(JetcdFuture<?> future, CompletableFuture<?> call) {
     startTimes.put(future, now.get());
     var unused = call.whenComplete((result, failure) -> startTimes.remove(future));

@@ -14,11 +14,13 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.MethodDescriptor;
 
-/** Converts between Rondo's values and the messages in jetcd's package. */
+/** Converts between Rondo's types and the protobuf messages in jetcd's package. */
 public final class Messages {
   private Messages() {}
 
-  /** Returns the same message in the class that {@code parser} makes. */
+  /**
+   * Converts a message to the equivalent class of {@code parser}, by serializing and parsing it.
+   */
   public static <T> T as(Parser<T> parser, MessageLite message) {
     try {
       return parser.parseFrom(message.toByteString());
@@ -27,22 +29,28 @@ public final class Messages {
     }
   }
 
-  /** Returns an RPC of the table for jetcd's messages. */
+  /**
+   * Returns a copy of one of Rondo's RPC definitions that sends and receives jetcd's message
+   * classes.
+   */
   public static <Q, R extends Message> Rpc<Q, R> rpc(Rpc<?, ?> row, MethodDescriptor<Q, R> method) {
     return row.withMessages(method, Messages::headerOf);
   }
 
-  /** Returns an RPC whose failures are explained by its request, as {@code parser} reads that. */
+  /**
+   * Returns a copy of {@code rpc} that can convert its requests to Rondo's message class with
+   * {@code parser}. Rondo inspects the converted request in order to explain a failure.
+   */
   public static <Q extends MessageLite, R> Rpc<Q, R> examined(Parser<?> parser, Rpc<Q, R> rpc) {
     return rpc.examinedAs(request -> as(parser, request));
   }
 
-  /** Returns a key or a value without copying it. */
+  /** Converts a key or a value to Rondo's type, without copying the bytes. */
   public static Bytes bytes(ByteSequence bytes) {
     return Wire.bytes(bytes.toByteString());
   }
 
-  /** Returns the message for a header. */
+  /** Converts Rondo's response header to jetcd's message. */
   public static ResponseHeader of(dev.rondo.etcd.api.ResponseHeader header) {
     return ResponseHeader.newBuilder()
         .setClusterId(header.clusterId())
@@ -52,7 +60,7 @@ public final class Messages {
         .build();
   }
 
-  /** Returns the message for a key with its value. */
+  /** Converts Rondo's key-value pair to jetcd's message. */
   public static KeyValue of(dev.rondo.etcd.api.KeyValue kv) {
     return KeyValue.newBuilder()
         .setKey(Wire.bytes(kv.key()))
@@ -64,7 +72,7 @@ public final class Messages {
         .build();
   }
 
-  /** Returns the message for a change. */
+  /** Converts Rondo's watch event to jetcd's message. */
   public static Event of(WatchEvent.Change change) {
     Event.Builder event = Event.newBuilder();
     change.prevKv().map(Messages::of).ifPresent(event::setPrevKv);
@@ -78,7 +86,7 @@ public final class Messages {
     return event.setType(Event.EventType.DELETE).setKv(deleted).build();
   }
 
-  /** Returns a header as the connection reads it. */
+  /** Converts jetcd's header message to the message class that Rondo's connection reads. */
   public static dev.rondo.etcd.wire.ResponseHeader toWire(ResponseHeader header) {
     return dev.rondo.etcd.wire.ResponseHeader.newBuilder()
         .setClusterId(header.getClusterId())
@@ -88,7 +96,10 @@ public final class Messages {
         .build();
   }
 
-  /** Finds the header of any response by reflection, which is fast enough for rare calls. */
+  /**
+   * Extracts the header from any response by protobuf reflection, which is fast enough for
+   * infrequent calls.
+   */
   private static dev.rondo.etcd.wire.ResponseHeader headerOf(Message response) {
     return toWire(
         (ResponseHeader)

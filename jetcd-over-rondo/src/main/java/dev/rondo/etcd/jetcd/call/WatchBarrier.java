@@ -16,40 +16,54 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Holds calls back until the server has the watches that were started before them. So a watch sees
- * what its client writes next, and misses nothing after what it reads next. Held calls start in
- * their order. Safe for use by many threads.
+ * Delays each call until the server has created all watches that the client started before that
+ * call. Delayed calls start in their original order. Thread-safe.
+ *
+ * <p>jetcd applications expect a new watch to see their next write, and to miss no change that
+ * follows their next read. Without the barrier, the call could go to another member and overtake
+ * the watch's creation.
  */
 public final class WatchBarrier {
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** How long a watch may hold calls back while an endpoint is connected: five seconds. */
+  /**
+   * Limits how long one watch can delay calls while an endpoint is connected: 50 ticks, or 5 s. All
+   * delayed calls are then sent anyway.
+   */
   private static final int MAX_TICKS = 50;
 
   private final Connection connection;
   private final Calls calls;
   private final SerialExecutor tasks;
-  private final AtomicInteger size = new AtomicInteger(); // includes entries on their way
+  // The number of entries, including those that have been submitted to the executor but are not in
+  // the queue yet.
+  private final AtomicInteger size = new AtomicInteger();
 
-  // confined to the tasks
-  private final Queue<CompletableFuture<?>> entries = new ArrayDeque<>(); // watches and held calls
-  private int ticks; // for which the first entry has waited
+  // The remaining fields are accessed only on the tasks executor.
+  // watches and delayed calls
+  private final Queue<CompletableFuture<?>> entries = new ArrayDeque<>();
+  private int ticks; // how long the first entry has waited while an endpoint was connected
   private boolean isTicking;
 
-  /** Creates the barrier of a client that makes these calls. */
+  /** Creates the barrier for one jetcd client. */
   public WatchBarrier(Connection connection, Calls calls) {
     this.connection = connection;
     this.calls = calls;
     this.tasks = new SerialExecutor(calls.background().executor());
   }
 
-  /** Holds later calls back until {@code creation} has ended. */
+  /**
+   * Delays later calls until a watch's {@code creation} has succeeded or failed. Does not block.
+   */
   public void await(CompletableFuture<?> creation) {
     add(creation);
     var unused = creation.whenCompleteAsync((watch, failure) -> release(), tasks);
   }
 
-  /** Starts a call in its turn. It fails if that does not come within {@code timeout}. */
+  /**
+   * Starts a call as soon as no earlier watch or call is pending. The call fails if it cannot start
+   * within {@code timeout}.
+   */
   <T> CompletableFuture<T> pass(Supplier<CompletableFuture<T>> operation, Duration timeout) {
     if (size.get() == 0) {
       return operation.get();
@@ -87,7 +101,8 @@ public final class WatchBarrier {
     }
     if (!entries.isEmpty() && !isTicking) {
       isTicking = true;
-      // A close drops the timer, but ends the creations.
+      // Closing the connection drops this timer. No call gets stuck, because closing also fails the
+      // watch creations, which releases the calls.
       calls.scheduler().after(TICK.toNanos(), tasks::executeInline, this::tick);
     }
   }

@@ -1,9 +1,10 @@
 /**
- * Sends jetcd's messages over a connection, and gives futures and failures the form that jetcd's
- * users expect. Start at {@code JetcdCalls}.
+ * Sends jetcd's messages over a Rondo connection, and makes futures and exceptions behave as jetcd
+ * applications expect. Start with {@code JetcdCalls}.
  *
- * <p>A call ends by {@code CallLimits}, {@code RetrySettings} or {@code LeaderlessLimit}. {@code
- * DropInSettings} has what the connection does differently for it.
+ * <p>Three classes limit how long a call waits or is retried: {@code CallLimits}, {@code
+ * RetrySettings} and {@code LeaderlessLimit}. {@code DropInSettings} describes how the connection
+ * behaves differently for the bridge.
  */
 @NullMarked
 package dev.rondo.etcd.jetcd.call;

@@ -40,7 +40,7 @@ import io.etcd.jetcd.auth.AuthUserRevokeRoleResponse;
 import io.etcd.jetcd.auth.Permission;
 import java.util.concurrent.CompletableFuture;
 
-/** Users and roles. */
+/** Implements jetcd's {@link Auth} client, which manages users and roles. */
 final class BridgedAuth implements Auth {
   private final JetcdCalls calls;
 

@@ -24,7 +24,10 @@ import io.etcd.jetcd.Watch;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** All of jetcd's clients over one connection. */
+/**
+ * Implements jetcd's {@link Client}. It creates the clients for keys, watches, leases and so on,
+ * which all share one Rondo connection.
+ */
 public final class BridgedClient implements Client {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Runnable releaseConnection;
@@ -64,7 +67,7 @@ public final class BridgedClient implements Client {
     auth = new BridgedAuth(calls);
   }
 
-  /** Returns a client with a connection of its own. */
+  /** Creates a client with its own connection, which is closed together with the client. */
   public static Client connect(ClientBuilder builder) {
     JetcdConflict.requireNone();
     CallLimits limits = CallLimits.of(builder);
@@ -72,7 +75,10 @@ public final class BridgedClient implements Client {
     return new BridgedClient(connection, limits, builder.namespace(), connection::close);
   }
 
-  /** Returns a client that leaves {@code connection} open. */
+  /**
+   * Creates a client that uses an existing connection. Closing the client leaves the connection
+   * open.
+   */
   public static Client over(Connection connection, ByteSequence namespace) {
     JetcdConflict.requireNone();
     return new BridgedClient(

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The list of members. */
+/** Implements jetcd's {@link Cluster} client, which lists and changes the cluster's members. */
 final class BridgedCluster implements Cluster {
   private final JetcdCalls calls;
 

@@ -23,7 +23,10 @@ import io.etcd.jetcd.election.ProclaimResponse;
 import io.etcd.jetcd.election.ResignResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** Elections. */
+/**
+ * Implements jetcd's {@link Election} client with {@link Queues}, instead of calling etcd's
+ * election service.
+ */
 final class BridgedElection implements Election {
   private final JetcdCalls calls;
   private final Queues queues;
@@ -128,7 +131,10 @@ final class BridgedElection implements Election {
         .start(Queues.keys(queue(election)));
   }
 
-  /** Ends all observers. As in jetcd, {@link #close} does not. */
+  /**
+   * Fails all observers when the whole client is closed. As in jetcd, this election client's own
+   * {@link #close} leaves them running.
+   */
   void endObservers() {
     observers.close().forEach(observer -> observer.fail(JetcdCalls.closed()));
   }

@@ -33,7 +33,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Keys. Requests and responses stay jetcd's messages, so plain calls convert and refuse nothing.
+ * Implements jetcd's {@link KV} client.
+ *
+ * <p>Ordinary calls send and receive jetcd's protobuf messages directly. They therefore need no
+ * conversion, and bypass the checks with which Rondo's {@code KvClient} would reject some requests.
+ * With batching or exactly-once writes enabled, the affected calls go through {@link ConvertedKv}.
  */
 final class BridgedKv implements KV {
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> GET =
@@ -69,7 +73,10 @@ final class BridgedKv implements KV {
 
   private final JetcdCalls calls;
 
-  /** They need no leader, so they must not wait for a watch that does. */
+  /**
+   * Makes serializable reads, which bypass the watch barrier. They work without a leader, so they
+   * must not wait for the creation of a watch, which needs one.
+   */
   private final JetcdCalls localReads;
 
   private final JetcdCalls idempotent;

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Leases. */
+/** Implements jetcd's {@link Lease} client. */
 final class BridgedLease implements Lease {
   private static final String GRANT = "lease grant";
   private static final Rpc<LeaseRevokeRequest, io.etcd.jetcd.api.LeaseRevokeResponse> REVOKE =
@@ -53,7 +53,9 @@ final class BridgedLease implements Lease {
                   LeaseGrpc.getLeaseKeepAliveMethod()));
 
   private final JetcdCalls calls;
-  private final JetcdCalls revocations; // they delete keys, which a watch may be meant to see
+  // A revocation deletes keys, so it waits for earlier watches, which may need to see those
+  // deletes.
+  private final JetcdCalls revocations;
   private final AsyncLeaseClient leases;
   private final AsyncLeaseClient renewals;
   private final OpenStreams<KeepAlive> keepAlives = new OpenStreams<>();
@@ -77,7 +79,10 @@ final class BridgedLease implements Lease {
     return calls.start(() -> grant(leases.with(call -> call.timeout(valid)), seconds));
   }
 
-  /** Like etcd, raises a time to live that is too short and refuses one that is too long. */
+  /**
+   * Grants a lease. Like etcd, this method raises a TTL that is too short, and rejects a TTL that
+   * is too long.
+   */
   private static CompletableFuture<LeaseGrantResponse> grant(
       AsyncLeaseClient leases, long seconds) {
     try {

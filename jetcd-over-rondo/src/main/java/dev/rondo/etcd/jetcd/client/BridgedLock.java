@@ -15,7 +15,10 @@ import io.etcd.jetcd.lock.LockResponse;
 import io.etcd.jetcd.lock.UnlockResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** Locks. */
+/**
+ * Implements jetcd's {@link Lock} client with {@link Queues}, instead of calling etcd's lock
+ * service.
+ */
 final class BridgedLock implements Lock {
   private final JetcdCalls calls;
   private final Queues queues;

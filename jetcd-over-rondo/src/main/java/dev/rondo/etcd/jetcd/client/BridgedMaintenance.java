@@ -38,7 +38,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The state of members. */
+/**
+ * Implements jetcd's {@link Maintenance} client. A call to a specific member uses the client's
+ * connection if the member is one of its endpoints, and a temporary connection otherwise.
+ */
 final class BridgedMaintenance implements Maintenance {
   private final Connection connection;
   private final JetcdCalls anyMember;
@@ -126,7 +129,11 @@ final class BridgedMaintenance implements Maintenance {
                 : overNewConnection(addresses, calls, call));
   }
 
-  /** A call that is bound to an endpoint does not wait until that is back, but jetcd's does. */
+  /**
+   * Sends a call to one of the client's endpoints. If that endpoint is down, Rondo's call fails
+   * immediately, whereas jetcd's would wait for it. To match jetcd, this method then repeats the
+   * call on a temporary connection, where it waits.
+   */
   private <T> CompletableFuture<T> atEndpoint(
       Endpoint endpoint, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
     CallSettings settings = calls.direct().settings();
@@ -134,7 +141,7 @@ final class BridgedMaintenance implements Maintenance {
     if (!settings.isDropIn() || !settings.isWaitForReady()) {
       return call.apply(calls.direct().at(endpoint));
     }
-    // Opening a connection may block, so it must not follow on an I/O thread.
+    // Opening a connection may block, so the continuation must not run on an I/O thread.
     CompletableFuture<T> bound = call.apply(calls.direct().background().at(endpoint));
     return Operations.chain(
         "call",

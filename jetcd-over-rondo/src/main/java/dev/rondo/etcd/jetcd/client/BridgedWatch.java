@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches. */
+/**
+ * Implements jetcd's {@link Watch} client, which creates a {@link BridgedWatcher} for each watch.
+ */
 final class BridgedWatch implements Watch {
   private static final Logger log = LoggerFactory.getLogger(Client.class);
 

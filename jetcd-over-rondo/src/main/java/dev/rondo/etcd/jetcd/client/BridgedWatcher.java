@@ -30,12 +30,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** One watch, which passes Rondo's batches on as jetcd's responses. */
+/**
+ * Implements jetcd's {@link Watcher} for one watch. It converts the event batches of a Rondo watch
+ * to jetcd's responses, and passes them to the application's listener.
+ */
 final class BridgedWatcher implements Watcher, WatchListener {
-  /** A watch may keep this much of the heap for a slow listener. More stays on the server. */
+  /**
+   * Limits the size of the events that one watch buffers for a slow listener. Further events stay
+   * on the server.
+   */
   private static final long BACKLOG_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-  /** What an event takes besides its key and its value. */
+  /** The estimated memory overhead of one event, not counting its key and value. */
   private static final int EVENT_BYTES = 256;
 
   private final OpenStreams<Watcher> open;
@@ -45,7 +51,10 @@ final class BridgedWatcher implements Watcher, WatchListener {
   private final AtomicBoolean isProgressRequested = new AtomicBoolean();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /** Completes when the listener knows of the creation, which comes before all else. */
+  /**
+   * Completes once the outcome of the watch's creation has been reported to the listener, where
+   * required. All other callbacks wait for this future. Its result is empty if the creation failed.
+   */
   private final CompletableFuture<Optional<Watch>> announced = new CompletableFuture<>();
 
   BridgedWatcher(
@@ -64,7 +73,7 @@ final class BridgedWatcher implements Watcher, WatchListener {
     var unused = created.whenCompleteAsync(this::announce, starter.threads());
   }
 
-  /** Returns empty if the range ends before it starts. */
+  /** Returns the key range to watch, or empty if the range's end is not after its start. */
   private Optional<KeyRange> range(ByteSequence key) {
     GetOption.Builder sameKeys = GetOption.builder().isPrefix(option.isPrefix());
     option.getEndKey().ifPresent(sameKeys::withRange);
@@ -72,7 +81,7 @@ final class BridgedWatcher implements Watcher, WatchListener {
     Bytes start = Wire.bytes(keys.getKey());
     Bytes end = Wire.bytes(keys.getRangeEnd());
     try {
-      // etcd takes the empty key of a watch for the smallest one.
+      // In a watch request, etcd treats the empty key as the smallest key.
       return Optional.of(new KeyRange(start.isEmpty() ? KeyRange.all().start() : start, end));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
@@ -87,13 +96,14 @@ final class BridgedWatcher implements Watcher, WatchListener {
     options.startRevision(Wire.revision(option.getRevision()));
     options.bufferBytes(BACKLOG_BYTES);
     options.bufferEvents((int) Math.min(BACKLOG_BYTES / EVENT_BYTES, Integer.MAX_VALUE / 2));
-    options.progressNotify(); // for requestProgress, too
+    options.progressNotify(); // always on, because requestProgress needs it too
     if (option.isPrevKV()) {
       options.prevKv();
     }
     if (option.isNoPut()) {
       options.noPuts();
-    } else if (option.isNoDelete()) { // Rondo refuses both filters: see isWanted
+    } else if (option.isNoDelete()) {
+      // Rondo rejects a watch with both filters. If both are set, isWanted drops the deletes.
       options.noDeletes();
     }
   }

@@ -4,13 +4,16 @@ import io.etcd.jetcd.Client;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls the listeners of programs. */
+/** Calls the application's listeners, and catches their exceptions. */
 final class Callbacks {
   private static final Logger log = LoggerFactory.getLogger(Client.class);
 
   private Callbacks() {}
 
-  /** Logs what {@code callback} throws, so that it disturbs neither other listeners nor a close. */
+  /**
+   * Runs {@code callback}, and logs any exception, so that a faulty listener cannot disturb other
+   * listeners or the closing of the client.
+   */
   static void run(Runnable callback) {
     try {
       callback.run();

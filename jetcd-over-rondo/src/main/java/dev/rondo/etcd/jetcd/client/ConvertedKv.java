@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends jetcd's requests in Rondo's own messages, as exactly-once writes and batches need them.
- * Safe for use by many threads.
+ * Converts jetcd's key-value requests to Rondo's message classes, and sends them through Rondo's
+ * {@link KvSender}. Exactly-once writes and batching work only with those classes. Thread-safe.
  */
 final class ConvertedKv {
   private static final Logger log = LoggerFactory.getLogger(Client.class);
@@ -39,7 +39,8 @@ final class ConvertedKv {
   /**
    * Creates a sender.
    *
-   * @param hasWarned whether the client has logged that a transaction had no room for a slot
+   * @param hasWarned whether the jetcd client has already logged that a transaction was too large
+   *     for the exactly-once guarantee
    */
   ConvertedKv(JetcdCalls calls, AtomicBoolean hasWarned) {
     this.calls = calls;
@@ -73,9 +74,11 @@ final class ConvertedKv {
   }
 
   /**
-   * Sends a transaction.
+   * Sends a transaction. An exactly-once write also updates a helper key (a slot), which may push
+   * the transaction over etcd's limit on operations. jetcd's API cannot turn exactly-once off for
+   * one call, so this method then falls back to a plain write.
    *
-   * @param plain sends it if it has no room for a slot, since the program cannot choose that itself
+   * @param plain sends the transaction without the exactly-once guarantee
    */
   <T> CompletableFuture<T> txn(
       TxnRequest txn, Function<TxnResponse, T> result, Supplier<CompletableFuture<T>> plain) {

@@ -23,7 +23,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the candidates of an election, and reports each new leader or proposal. */
+/**
+ * Implements {@code Election.observe}. It watches the keys of an election's candidates, and reports
+ * each new leader and each new proposal from the leader.
+ */
 final class ElectionObserver implements WatchListener {
   private final OpenStreams<ElectionObserver> open;
   private final WatchStarter starter;
@@ -32,7 +35,7 @@ final class ElectionObserver implements WatchListener {
   private final Executor callbacks;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // used only by the watch, which calls one at a time
+  // Accessed only by the watch's callbacks, which never run concurrently.
   private final Map<Bytes, KeyValue> candidates = new HashMap<>();
   private @Nullable KeyValue leader;
 
@@ -75,7 +78,10 @@ final class ElectionObserver implements WatchListener {
     }
   }
 
-  /** Returns whether the event was about the candidates, and all of them are known. */
+  /**
+   * Applies an event to the map of candidates. Returns whether the leader should be determined
+   * again: the event concerned the candidates, and the map is complete.
+   */
   private boolean apply(WatchEvent event) {
     if (event instanceof WatchEvent.Resynced page) {
       if (page.isFirst()) {

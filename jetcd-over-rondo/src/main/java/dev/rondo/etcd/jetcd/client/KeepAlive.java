@@ -19,12 +19,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Renews one lease, and tells an observer. Closing it tells nothing. */
+/**
+ * Implements {@code Lease.keepAlive} for one lease. It keeps renewing the lease, and reports
+ * renewals and failures to the application's observer. {@link #close} stops the renewals without
+ * calling the observer.
+ */
 final class KeepAlive implements CloseableClient {
   private final OpenStreams<KeepAlive> open;
   private final StreamObserver<LeaseKeepAliveResponse> observer;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private volatile boolean isClosed; // by the program, which may do that in onError
+  // Whether the application has called close(), which it may do inside onError.
+  private volatile boolean isClosed;
 
   KeepAlive(OpenStreams<KeepAlive> open, StreamObserver<LeaseKeepAliveResponse> observer) {
     this.open = open;
@@ -88,7 +93,11 @@ final class KeepAlive implements CloseableClient {
     }
   }
 
-  /** jetcd calls both in an outage, and programs register anew in either. */
+  /**
+   * Reports that the lease could not be renewed in time, by calling {@code onError} and then {@code
+   * onCompleted}. jetcd uses both callbacks during an outage, and applications may rely on either
+   * one to register themselves again.
+   */
   private void timedOut(@Nullable EtcdException reason) {
     String detail =
         "the lease was not renewed in time" + (reason == null ? "" : ": " + reason.reason());

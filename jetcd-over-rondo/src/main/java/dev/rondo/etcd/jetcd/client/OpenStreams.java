@@ -4,17 +4,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The watches, renewals or observers that end with their client. Safe for use by many threads. */
+/**
+ * Tracks a client's open watches, lease renewals or election observers, so that closing the client
+ * can end them. Thread-safe.
+ */
 final class OpenStreams<S> {
   private final Set<S> streams = new LinkedHashSet<>(); // guarded by this
   private boolean isClosed; // guarded by this
 
-  /** Returns false if the client is closed. */
+  /** Adds a stream. Returns false if the client is already closed. */
   synchronized boolean add(S stream) {
     return !isClosed && streams.add(stream);
   }
 
-  /** Returns true only once for a stream: to the thread that must tell its listener. */
+  /**
+   * Removes a stream. Only the first call for a stream returns true, and that caller must notify
+   * the stream's listener.
+   */
   synchronized boolean remove(S stream) {
     return streams.remove(stream);
   }
@@ -23,7 +29,7 @@ final class OpenStreams<S> {
     return List.copyOf(streams);
   }
 
-  /** Refuses new streams, and returns those that the caller must end. */
+  /** Rejects new streams from now on, and returns the open streams, which the caller must end. */
   synchronized List<S> close() {
     isClosed = true;
     return all();

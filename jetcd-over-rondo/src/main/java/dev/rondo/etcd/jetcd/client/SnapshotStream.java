@@ -19,9 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Receives a snapshot as fast as its consumer takes it. Its methods are called one at a time. */
+/**
+ * Downloads a snapshot, and requests each chunk only after the consumer has processed the previous
+ * chunk. The instance methods run on a serial executor.
+ */
 final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotResponse> {
-  /** Takes the pieces of a snapshot, and may block. */
+  /** Processes the chunks of a snapshot. It may block. */
   interface PieceConsumer {
     void accept(SnapshotResponse piece) throws IOException;
   }
@@ -40,7 +43,10 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
     this.tasks = new SerialExecutor(calls.threads());
   }
 
-  /** Returns the size of the snapshot, once all of it was consumed. */
+  /**
+   * Starts a download. The future completes with the snapshot's size in bytes, after the consumer
+   * has processed the last chunk.
+   */
   static CompletableFuture<Long> start(JetcdCalls calls, PieceConsumer consumer) {
     SnapshotStream snapshot = new SnapshotStream(calls, consumer);
     snapshot.tasks.execute(snapshot::open);

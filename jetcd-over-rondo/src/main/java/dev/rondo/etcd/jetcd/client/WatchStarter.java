@@ -24,8 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Starts watches for callers that cannot wait for a future, and would not try again: jetcd's API
- * has neither. Safe for use by many threads.
+ * Creates watches in the background, and retries after temporary failures. jetcd's API returns no
+ * future for the creation of a watch, so applications can neither wait for the creation nor be
+ * expected to retry it. Thread-safe.
  */
 final class WatchStarter {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -44,16 +45,17 @@ final class WatchStarter {
             .with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true));
   }
 
-  /** Returns where listeners are called. */
+  /** Returns the executor on which listeners are called. */
   Executor threads() {
     return calls.threads();
   }
 
   /**
-   * Creates a watch, however long the cluster is away. If it has no start revision, later calls
-   * wait for it.
+   * Creates a watch, and keeps trying for as long as the cluster is unreachable. If the watch has
+   * no start revision, the {@link WatchBarrier} delays later calls until the first attempt has
+   * finished.
    *
-   * @param ended closes the watch when it completes
+   * @param ended a future whose completion closes the watch
    */
   CompletableFuture<Watch> start(
       KeyRange range,
@@ -72,7 +74,8 @@ final class WatchStarter {
   private CompletableFuture<Watch> attempt(
       Supplier<CompletableFuture<Watch>> creation, CompletableFuture<Watch> created) {
     CompletableFuture<Watch> attempt = creation.get();
-    // Either of them ends this stage, so that failed attempts leave nothing behind.
+    // anyOf completes with either future, so a failed attempt leaves no callback attached to the
+    // long-lived created future.
     var unused =
         CompletableFuture.anyOf(attempt, created)
             .whenComplete(
@@ -97,12 +100,16 @@ final class WatchStarter {
     return attempt;
   }
 
-  /** Returns what a listener is told when its watch has ended by itself. */
+  /**
+   * Returns the exception for the listener's {@code onError} when a watch has ended without the
+   * application closing it.
+   */
   static Throwable failure(WatchEnd end) {
     if (end instanceof WatchEnd.Compacted compacted) {
       return EtcdExceptionFactory.newCompactedException(compacted.revision().value());
     }
-    if (end instanceof WatchEnd.StoreReplaced replaced) { // the remedy is the same: read again
+    // Report a restore as a compaction, because the remedy is the same: read the keys again.
+    if (end instanceof WatchEnd.StoreReplaced replaced) {
       return EtcdExceptionFactory.newCompactedException(replaced.revision().value());
     }
     if (end instanceof WatchEnd.TooLarge) {

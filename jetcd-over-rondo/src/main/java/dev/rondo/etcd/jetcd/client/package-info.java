@@ -1,4 +1,7 @@
-/** Implements jetcd's interfaces, a class for each. Start at {@code BridgedClient}. */
+/**
+ * Implements jetcd's client interfaces, with one class for each interface. Start with {@code
+ * BridgedClient}.
+ */
 @NullMarked
 package dev.rondo.etcd.jetcd.client;
 

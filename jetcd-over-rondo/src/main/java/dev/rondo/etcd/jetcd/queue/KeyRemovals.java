@@ -17,22 +17,33 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes keys from queues. Used in the tasks of the context only.
+ * Deletes keys from lock and election queues, and guards against delayed requests. Not thread-safe:
+ * use it only on the {@link QueueContext#tasks} executor.
  *
- * <p>A lease has the same key each time that it enters a queue, and a frozen member may apply a
- * request long after another one has applied its retry. So a late delete must not take a newer key,
- * and a late put must not leave a key for which everybody would wait.
+ * <p>A lease uses the same key each time that it enters a queue, and a frozen member may apply a
+ * request long after another member has applied the retry. This causes two risks:
+ *
+ * <ul>
+ *   <li>A delayed delete could remove the key of a later acquisition. Each delete is therefore
+ *       conditional on the key's create revision.
+ *   <li>A delayed put could recreate a key that no caller wants, which would block the queue. After
+ *       a put that got no response, this class therefore watches the deleted key, and deletes it
+ *       again if it reappears.
+ * </ul>
  */
 final class KeyRemovals {
-  /** How long a put that was not answered is reckoned with. */
+  /** How long the client assumes that a put without a response may still be applied. */
   private static final Duration LATEST_PUT = Duration.ofMinutes(10);
 
   private final QueueContext context;
   private final Map<Bytes, CompletableFuture<?>> removals =
-      new HashMap<>(); // under way; they never fail
+      new HashMap<>(); // Deletions in progress. These futures never fail.
   private final Map<Bytes, Integer> unansweredPuts = new HashMap<>();
 
-  /** For each key that should not exist but may appear: completes when that no longer holds. */
+  /**
+   * The keys that should not exist, but that a delayed put may recreate. Completing a key's future
+   * stops the watch on that key.
+   */
   private final Map<Bytes, CompletableFuture<Void>> unwanted = new HashMap<>();
 
   private boolean isClosed;
@@ -41,7 +52,7 @@ final class KeyRemovals {
     this.context = context;
   }
 
-  /** Notes that a put of {@code key} may still be applied. */
+  /** Records that a put of {@code key} got no response, and may still be applied. */
   void putUnanswered(Bytes key) {
     unansweredPuts.merge(key, 1, Integer::sum);
     context.after(
@@ -54,27 +65,35 @@ final class KeyRemovals {
         });
   }
 
-  /** Runs {@code task} once no removal can take a key that it puts or finds. */
+  /**
+   * Stops treating {@code key} as unwanted, and runs {@code task} when all pending deletions of
+   * that key have finished. The task can then put or read the key without racing with those
+   * deletions.
+   */
   void beforeUse(Bytes key, Runnable task) {
     stopWatching(key);
     var unused = earlier(key).thenRun(task);
   }
 
-  /** Stops deleting keys that appear: another client may use their leases from now on. */
+  /**
+   * Stops deleting keys that reappear. After this client has been closed, another client may use
+   * the same leases, and therefore the same keys.
+   */
   void close() {
     isClosed = true;
     List.copyOf(unwanted.keySet()).forEach(this::stopWatching);
   }
 
-  /** Returns a future that completes when the removals under way have ended. */
+  /** Returns a future that completes when all deletions that are in progress have finished. */
   CompletableFuture<Void> pending() {
     return CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new));
   }
 
   /**
-   * Deletes a key.
+   * Deletes a key if it has the expected create revision.
    *
-   * @param created the create revision that the key must have; null for the one that it has now
+   * @param created the expected create revision, or null to read the key's current create revision
+   *     first
    */
   CompletableFuture<ResponseHeader> remove(
       AsyncKvClient kv, Bytes key, @Nullable Revision created) {

@@ -17,44 +17,54 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What the queues of a client share.
+ * The resources that all lock and election queues of one client share.
  *
- * @param kv completes its futures and calls its listeners in {@code tasks}
- * @param tasks run one at a time, and are the only ones to use the state of the queues
- * @param calls those of the program
+ * @param kv a client that completes its futures and calls its listeners on {@code tasks}
+ * @param tasks a serial executor. The state of the queues may be accessed only on this executor.
+ * @param calls makes the application's calls, and has the application's call settings
  */
 record QueueContext(AsyncKvClient kv, Executor tasks, JetcdCalls calls) {
-  /** Returns whether new callers wait while the cluster is away. */
+  /**
+   * Returns whether a new lock or campaign call waits while the cluster is unreachable, instead of
+   * failing.
+   */
   boolean isWaitForReady() {
     return calls.direct().settings().isWaitForReady();
   }
 
-  /** Returns the latest known state of the store. */
+  /**
+   * Returns the latest known revision of the store, and the epoch, which changes when the client
+   * detects a restore from a backup.
+   */
   RestoreDetector.StorePosition store() {
     return calls.direct().history().latest();
   }
 
-  /** Returns a client with the limits that the program has for its calls. */
+  /**
+   * Returns a client whose calls have the same timeout and drop-in setting as the application's
+   * calls.
+   */
   AsyncKvClient kvWithTimeout() {
     CallSettings given = calls.direct().settings();
     return kv.with(call -> call.timeout(given.timeout()).dropIn(given.isDropIn()));
   }
 
-  /** Returns a client whose calls outlast any outage. */
+  /** Returns a client whose calls keep waiting and retrying through an outage of any length. */
   AsyncKvClient kvWithoutTimeout() {
     return kv.with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true).idempotent(true));
   }
 
-  /** Runs a task after {@code delay}, or when the connection is closed. */
+  /** Runs a task on {@link #tasks} after {@code delay}, or earlier if the connection is closed. */
   void after(Duration delay, Runnable task) {
     calls.after(delay, tasks, task);
   }
 
   /**
-   * Watches a key until the returned future completes, which anybody may bring about.
+   * Watches a key for its next change. The watch is closed when the returned future completes, so
+   * the caller can stop it by completing or cancelling the future.
    *
-   * @return completes at the first change after {@code revision}, or earlier if the watch is
-   *     interrupted
+   * @return a future that completes at the first change after {@code revision}. It may also
+   *     complete without a change, if the watch is interrupted.
    */
   CompletableFuture<Void> nextChange(Bytes key, Revision revision) {
     CompletableFuture<Void> changed = new CompletableFuture<>();

@@ -31,8 +31,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a key into a queue, and waits until it is the head. It watches only the key before its own,
- * so that a release wakes up one client and not all. Used in the tasks of the context only.
+ * Puts one lease's key into a queue, and waits until that key is the oldest. All concurrent callers
+ * that use the same lease for the same queue share one instance.
+ *
+ * <p>The wait watches only the key directly ahead of its own key, so that releasing a lock wakes up
+ * one client instead of all of them. Not thread-safe: use it only on the {@link QueueContext#tasks}
+ * executor.
  */
 final class QueueWait {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
@@ -40,7 +44,10 @@ final class QueueWait {
 
   /** A call of {@code lock} or {@code campaign}. */
   record Caller<T>(CompletableFuture<T> future, Function<QueueHead, T> result) {
-    /** Returns false if the caller has given up. */
+    /**
+     * Completes the caller's future. Returns false if that future was already done, for example
+     * because the caller has cancelled it.
+     */
     boolean accept(QueueHead own) {
       return future.complete(result.apply(own));
     }
@@ -56,25 +63,32 @@ final class QueueWait {
   private final List<Caller<?>> callers = new ArrayList<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private CompletableFuture<Void> change =
-      CompletableFuture.completedFuture(null); // of the key before this one
+      // Completes when the key directly ahead in the queue changes.
+      CompletableFuture.completedFuture(null);
   private @Nullable Bytes value;
   private Revision created = Revision.NONE;
-  private int epoch; // of the store when the key was asked for
+  private int epoch; // The store's epoch when the put was sent. A restore changes the epoch.
   private boolean isStarted;
   private boolean mayHavePut;
 
   /**
-   * Whether the wait must start over: that caller may have unlocked since the key was last read.
+   * Whether another caller has been added since the wait last started. The wait must then start
+   * over, because that caller may have unlocked, and so deleted the key, since the key was last
+   * read.
    */
   private boolean hasNewCaller;
 
-  /** False while an earlier call may hold the lock with this key, which must stay then. */
+  /**
+   * Whether the key must be deleted when the wait ends. False if a caller holds the lock with this
+   * key, or if an earlier call might still hold it.
+   */
   private boolean isRemovable;
 
   /**
-   * Creates a wait.
+   * Creates a wait, which starts when its first caller is added.
    *
-   * @param newestHeld no earlier call holds a key that was created after this revision
+   * @param newestHeld an upper bound for the create revisions of the keys with which earlier calls
+   *     hold a lock. A key with a higher create revision cannot belong to such a call.
    */
   QueueWait(
       QueueContext context,
@@ -93,7 +107,10 @@ final class QueueWait {
         new Backoff(context.calls().direct().scheduler(), INITIAL_BACKOFF, MAX_BACKOFF, 0.25);
   }
 
-  /** Returns a transaction that changes the value of a key if it has this create revision. */
+  /**
+   * Returns a transaction that changes a key's value if the key still has the given create
+   * revision.
+   */
   static Txn update(Bytes key, Revision created, Bytes value) {
     return Txn.when(Compare.exists(key), Compare.createRevision(key).isEqualTo(created))
         .then(Op.put(key, value, PutOptions::ignoreLease));
@@ -144,7 +161,8 @@ final class QueueWait {
         Txn.when(Compare.missing(key))
             .then(newest(Revision.NONE), put, Op.get(key))
             .orElse(Op.get(key));
-    // If callers are told of a timeout, it must be their own.
+    // Without waitForReady, a timeout is reported to the callers, so it must be the timeout that
+    // the application has configured.
     AsyncKvClient kv = context.isWaitForReady() ? context.kv() : context.kvWithTimeout();
     send(kv, txn, this::joined, this::notJoined);
   }
@@ -152,7 +170,8 @@ final class QueueWait {
   private void joined(TxnResult result) {
     KeyValue own = result.get(result.results().size() - 1).kvs().get(0);
     created = own.createRevision();
-    // A key that exists may have been put by an earlier attempt of this wait, or by a proxy's.
+    // If the key already existed, an earlier attempt by this wait or by a proxy may have put it.
+    // The key can be deleted if it is too new for any earlier call to hold it.
     isRemovable |= result.succeeded() || created.compareTo(newestHeld) > 0;
     if (result.succeeded()) {
       decide(new QueueHead(result.header(), own), result.get(0).kvs());
@@ -180,7 +199,8 @@ final class QueueWait {
       }
       return;
     }
-    // If etcd has refused the put, a proxy may have sent it before.
+    // Even if etcd has rejected this attempt, a proxy may have sent an earlier attempt that was
+    // applied.
     mayHavePut |= known.code().outcome() == WriteOutcome.NOT_APPLIED;
     if (known.outcome() == WriteOutcome.UNKNOWN) {
       mayHavePut = true;
@@ -191,7 +211,10 @@ final class QueueWait {
     context.after(backoff.next(), this::start);
   }
 
-  /** Handles what a put has left whose callers were told of a failure. */
+  /**
+   * Handles the read that follows a failed put. The callers have been told of the failure, but the
+   * put may have created the key anyway, and the key then needs to be deleted.
+   */
   private void foundLeftover(TxnResult result) {
     for (KeyValue own : result.get(0).kvs()) {
       created = own.createRevision();
@@ -208,7 +231,10 @@ final class QueueWait {
     }
   }
 
-  /** Reads the newest key that was created up to a revision; {@code NONE} for no limit. */
+  /**
+   * Returns an operation that reads the queue's newest key among those that were created at or
+   * before {@code upTo}. {@link Revision#NONE} means no limit.
+   */
   private Op newest(Revision upTo) {
     return Op.get(
         queue,
@@ -238,9 +264,11 @@ final class QueueWait {
 
   private void keyLost() {
     isRemovable = false;
-    if (hasNewCaller || epoch != context.store().epoch()) { // a restore takes keys of live leases
+    // A restore from a backup can remove the key although its lease is alive, so a new epoch is
+    // also a reason to join the queue again.
+    if (hasNewCaller || epoch != context.store().epoch()) {
       start();
-    } else { // with the text of etcd's lock service, which programs look for
+    } else { // Use the same text as etcd's lock service, because applications check for it.
       fail(JetcdCalls.refusal(Code.UNKNOWN, "lock", "mutex: session is expired"));
     }
   }
@@ -287,7 +315,7 @@ final class QueueWait {
     end();
   }
 
-  /** Ends the wait, and deletes a key that nobody needs. */
+  /** Ends the wait, and deletes the key unless a caller holds, or may hold, the lock with it. */
   private void end() {
     if (isRemovable) {
       var unused = removals.remove(context.kvWithoutTimeout(), key, created);

@@ -33,23 +33,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues of one client's locks and elections. Safe for use by many threads.
+ * Implements one client's locks and elections as queues of keys. Thread-safe.
  *
- * <p>A queue consists of the keys {@code name/lease} in the order of their creation, as in etcd's
- * lock and election services. Those are not used, because a call to them cannot move to another
- * member: the first one deletes the key when it notices that its caller has gone.
+ * <p>A queue consists of the keys {@code name/leaseId}, ordered by create revision, as in etcd's
+ * lock and election services. The oldest key holds the lock or leads the election.
+ *
+ * <p>The bridge does not call those services, because such a call cannot fail over safely. When the
+ * first member notices that its caller has disconnected, it deletes the key, even if the call has
+ * meanwhile acquired the lock through another member.
  */
 public final class Queues {
-  /** What etcd's services grant to a caller without a lease. */
+  /**
+   * The TTL of the lease that is granted for a caller who passes no lease. etcd's lock and election
+   * services use the same TTL.
+   */
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(1);
 
   private final QueueContext context;
   private final AsyncLeaseClient leases;
   private final KeyRemovals removals;
 
-  // confined to the tasks of the context
+  // Accessed only on the context's serial executor.
   private final Map<Bytes, QueueWait> waits = new HashMap<>();
-  private Revision newestHeld = Revision.NONE; // the create revision of the keys that callers got
+  // The highest create revision of any key that has been handed to a caller.
+  private Revision newestHeld = Revision.NONE;
   private boolean isClosed;
 
   /** Creates the queues of a client. */
@@ -64,15 +71,16 @@ public final class Queues {
     removals = new KeyRemovals(context);
   }
 
-  /** Returns the keys of the queue with this name. */
+  /** Returns the key range of the queue with the given name. */
   public static KeyRange keys(Bytes name) {
     return KeyRange.prefix(name.append(Bytes.utf8("/")));
   }
 
   /**
-   * Waits until the key of {@code lease} is the head of a queue. Cancelling the future leaves it.
+   * Puts the key of {@code lease} into a queue, and returns a future that completes when that key
+   * is the oldest. Cancelling the future leaves the queue.
    *
-   * @param value the value of the key; null if it does not matter
+   * @param value the value to store in the key, or null if the value does not matter
    */
   public <T> CompletableFuture<T> enter(
       Bytes name, LeaseId lease, @Nullable Bytes value, Function<QueueHead, T> result) {
@@ -93,7 +101,10 @@ public final class Queues {
     return caller.future();
   }
 
-  /** Grants a lease, and revokes it unless the caller reaches the head. */
+  /**
+   * Grants a lease for a caller who passed none. Revokes the lease if the caller's future fails or
+   * is cancelled.
+   */
   private CompletableFuture<LeaseId> grantFor(CompletableFuture<?> caller) {
     CompletableFuture<LeaseId> granted = leases.grant(DEFAULT_TTL).thenApply(LeaseGrant::id);
     var unused =
@@ -110,13 +121,20 @@ public final class Queues {
     return own;
   }
 
-  /** After a restore from a backup, new keys get revisions again that callers have had. */
+  /**
+   * Returns {@link #newestHeld}, capped at the store's current revision. After a restore from a
+   * backup, revisions are reused, so a new key can have a lower create revision than a key that a
+   * caller got earlier.
+   */
   private Revision newestHeld() {
     Revision store = Wire.revision(context.store().revision());
     return Collections.min(List.of(newestHeld, store));
   }
 
-  /** Callers with the same lease have the same key, and so share one wait. */
+  /**
+   * Returns the wait for a lease, and creates it if necessary. Callers with the same lease have the
+   * same key, so they share one wait.
+   */
   private QueueWait waitOf(KeyRange queue, LeaseId lease) {
     Bytes key = queue.start().append(Bytes.utf8(Long.toString(lease.value(), 16)));
     return waits.computeIfAbsent(
@@ -129,17 +147,18 @@ public final class Queues {
   }
 
   /**
-   * Deletes a key.
+   * Deletes a key from its queue, which releases the lock or resigns the leadership.
    *
-   * @param created the create revision that the key must have; null for any
+   * @param created the create revision that the key must have, or null to delete the key that
+   *     exists at present
    */
   public CompletableFuture<ResponseHeader> leave(Bytes key, @Nullable Revision created) {
-    // It is safe to retry, so it need not wait for a member that has stalled.
+    // This deletion is safe to retry, so it can fail over instead of waiting for a stalled member.
     AsyncKvClient kv = context.kvWithTimeout().with(call -> call.dropIn(false));
     return key.isEmpty() ? emptyKey() : inTask(() -> removals.remove(kv, key, created));
   }
 
-  /** Changes the value of a key if it has this create revision. */
+  /** Changes a key's value if the key still has the given create revision. */
   public CompletableFuture<TxnResult> update(Bytes key, Revision created, Bytes value) {
     return key.isEmpty()
         ? emptyKey()
@@ -151,7 +170,7 @@ public final class Queues {
         JetcdCalls.refusal(Code.EMPTY_KEY, "call", "a key must not be empty"));
   }
 
-  /** Reads the head of a queue; empty if the queue is. */
+  /** Reads the oldest key in a queue. The result is empty if the queue has no keys. */
   public CompletableFuture<Optional<QueueHead>> head(Bytes name) {
     return Operations.map(
         "leader",
@@ -162,8 +181,8 @@ public final class Queues {
   }
 
   /**
-   * Fails all waits, and gives their keys a moment to be deleted. Others would have to wait for
-   * them until their leases end.
+   * Fails all waiting calls, and blocks briefly so that their keys can be deleted. A key that is
+   * left behind blocks other clients until its lease expires or is revoked.
    */
   public void close() {
     context

@@ -1,4 +1,8 @@
-/** The queues of keys behind locks and elections. Start at {@code Queues}. */
+/**
+ * Implements jetcd's locks and elections in the client, as queues of keys. Start with {@code
+ * Queues}. A {@code QueueWait} waits for one key to reach the head of its queue, and {@code
+ * KeyRemovals} deletes keys.
+ */
 @NullMarked
 package dev.rondo.etcd.jetcd.queue;
 

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The system properties for what jetcd's builder has no method for. */
+/**
+ * Reads the {@code rondo.jetcd.*} system properties. They configure the Rondo features for which
+ * jetcd's builder has no methods.
+ */
 final class BridgeProperties {
   private static final String BATCHING = "rondo.jetcd.batching";
   private static final String EXACTLY_ONCE = "rondo.jetcd.exactlyOnce";

@@ -28,15 +28,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns jetcd's builder into Rondo's. */
+/**
+ * Converts the settings of jetcd's {@link ClientBuilder} to those of Rondo's {@link
+ * ConnectionBuilder}.
+ */
 public final class BuilderSettings {
-  // gRPC's limit and default for pings
+  // gRPC's minimum keepalive time and its default keepalive timeout.
   private static final Duration MIN_KEEPALIVE_TIME = Duration.ofSeconds(10);
   private static final Duration DEFAULT_KEEPALIVE_TIMEOUT = Duration.ofSeconds(20);
 
   private BuilderSettings() {}
 
-  /** Returns the builder of a connection, and logs the settings that it does not follow. */
+  /**
+   * Returns a connection builder with the equivalent settings, and logs a warning for each setting
+   * that has no effect.
+   */
   public static ConnectionBuilder<Connection> convert(ClientBuilder from) {
     if (from.target() == null) {
       throw new IllegalStateException(
@@ -100,7 +106,11 @@ public final class BuilderSettings {
         .allMatch(part -> part != null && !part.isEmpty());
   }
 
-  /** Leaves the timeout alone, which is also that of the connection's own calls. */
+  /**
+   * Copies the call settings, except for the timeout. A timeout that is set on the connection would
+   * also apply to Rondo's internal calls, so {@link CallLimits} sets it only for the application's
+   * calls.
+   */
   static void calls(ClientBuilder from, CallSettings.Builder to) {
     to.waitForReady(from.waitForReady())
         .exactlyOnce(BridgeProperties.isExactlyOnce())
@@ -112,12 +122,13 @@ public final class BuilderSettings {
     Tls.Builder tls = Tls.builder().nettyContext(NettySslContext.of(from.sslContext()));
     String authority = authority(from, target);
     if (!authority.isEmpty()) {
-      tls.serverName(authority.replaceAll("^\\[|]?:\\d+$|]$", "")); // the host alone
+      // Strip the port and any IPv6 brackets.
+      tls.serverName(authority.replaceAll("^\\[|]?:\\d+$|]$", ""));
     }
     return tls.build();
   }
 
-  /** Returns the name that stands for all members; empty if there is none. */
+  /** Returns the HTTP/2 authority to use for all members, or an empty string if none is set. */
   private static String authority(ClientBuilder from, GrpcTarget target) {
     return Objects.toString(from.authority(), target.isDns() ? "" : target.authority());
   }
@@ -128,7 +139,9 @@ public final class BuilderSettings {
     interceptors(from.authHeaders(), from.authInterceptors())
         .forEach(each -> tuning.interceptor(new LoginInterceptor(each)));
     if (from.interceptors() != null || from.authInterceptors() != null) {
-      tuning.interceptor(new JetcdMessageInterceptor()); // the last one is called first
+      // gRPC calls the last interceptor first, so the application's interceptors see converted
+      // messages.
+      tuning.interceptor(new JetcdMessageInterceptor());
     }
     return tuning.build();
   }
@@ -141,14 +154,14 @@ public final class BuilderSettings {
     return all;
   }
 
-  @SuppressWarnings("unchecked") // the type of the map does not relate a value to its key
+  @SuppressWarnings("unchecked") // the map's type does not tie a value's type to its key
   private static ClientInterceptor attaching(Metadata.Key<?> name, Object value) {
     Metadata header = new Metadata();
     header.put((Metadata.Key<Object>) name, value);
     return MetadataUtils.newAttachHeadersInterceptor(header);
   }
 
-  /** Intercepts logins only. */
+  /** Applies an interceptor only to {@code Authenticate} requests. */
   private record LoginInterceptor(ClientInterceptor interceptor) implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(

@@ -10,21 +10,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What ends the calls of a client, besides a response.
+ * The time limits for the calls of one jetcd client.
  *
- * @param settings those of its calls, with their timeout
- * @param leaderWait how long a call waits while all connected members see no leader; null for as
- *     long as its timeout
+ * @param settings the call settings, including the timeout
+ * @param leaderWait how long a call waits while none of the connected members has a leader, or null
+ *     if only the timeout limits that wait
  * @param firstRenewal how long {@code keepAlive} waits for its first response
  */
 public record CallLimits(
     CallSettings settings, @Nullable Duration leaderWait, Duration firstRenewal) {
-  /** Returns limits that add nothing to the settings of a connection. */
+  /** Returns limits that consist only of an existing connection's call settings. */
   public static CallLimits of(CallSettings settings) {
     return new CallLimits(settings, null, settings.timeout());
   }
 
-  /** Returns limits that end no call earlier than jetcd does. */
+  /**
+   * Returns limits for a jetcd builder, chosen so that no call fails earlier than it would with
+   * jetcd.
+   */
   public static CallLimits of(ClientBuilder builder) {
     Duration firstRenewal =
         Collections.max(

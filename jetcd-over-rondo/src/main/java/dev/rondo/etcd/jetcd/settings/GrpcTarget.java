@@ -15,17 +15,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC target, the form in which jetcd keeps its endpoints.
+ * A gRPC target of the form {@code scheme://authority/path}. jetcd's builder stores its endpoints
+ * in this form.
  *
  * @param authority the part between the second and the third slash; may be empty
- * @param path the addresses or the name
+ * @param path a comma-separated list of addresses, or a DNS name
  */
 public record GrpcTarget(String scheme, String authority, String path) {
   private static final String SRV = "dns+srv";
   private static final Pattern FORM = Pattern.compile("([A-Za-z][\\w+.-]*)://([^/]*)/?(.*)");
   private static final Pattern SRV_NAME = Pattern.compile("(?:(?:dns\\+?)?srv:/+|(?=_))([\\w.-]+)");
 
-  /** Parses an endpoint, without showing a password that it may have. */
+  /** Parses an endpoint URL. If the URL is malformed, the exception hides any password in it. */
   public static URI url(String text) {
     try {
       return new URI(text);
@@ -35,7 +36,8 @@ public record GrpcTarget(String scheme, String authority, String path) {
   }
 
   /**
-   * Returns the target for a list of endpoints. In jetcd 0.5, that may be one name of SRV records.
+   * Returns the target string for a list of endpoints. As in jetcd 0.5, the list may instead
+   * consist of a single DNS SRV name.
    */
   public static String textOf(Collection<URI> endpoints, @Nullable String authority) {
     if (endpoints.isEmpty()) {
@@ -63,9 +65,10 @@ public record GrpcTarget(String scheme, String authority, String path) {
   }
 
   /**
-   * Parses a target.
+   * Parses a target. A target without a scheme is treated as a list of addresses.
    *
-   * @throws IllegalArgumentException if its scheme needs a name resolver that Rondo does not have
+   * @throws IllegalArgumentException if the target's scheme needs a name resolver that Rondo does
+   *     not have
    */
   public static GrpcTarget parse(String text) {
     Matcher parts = FORM.matcher(text);
@@ -73,7 +76,8 @@ public record GrpcTarget(String scheme, String authority, String path) {
       return new GrpcTarget("ip", "", text);
     }
     if (parts.group(2).contains(":") && parts.group(3).contains("@")) {
-      throw noEndpoint(text); // a slash in a password has ended the authority early
+      // A password contains a slash, which has ended the authority too early.
+      throw noEndpoint(text);
     }
     String scheme = parts.group(1).toLowerCase(Locale.ROOT);
     return switch (scheme) {
@@ -91,14 +95,18 @@ public record GrpcTarget(String scheme, String authority, String path) {
     };
   }
 
-  /** Returns the endpoints without a scheme, unless this {@link #isSrv}. */
+  /**
+   * Returns the target's endpoints, without a scheme. Does not apply to a {@code dns+srv} target.
+   */
   public List<String> addresses() {
     if (path.contains("@")) {
-      return List.of(path); // a password may have commas, and messages can hide it only as a whole
+      // Do not split: a password may contain commas, and error messages can hide it only if it
+      // stays in one piece.
+      return List.of(path);
     }
     boolean needsPort = isDns() && !path.matches(".*:\\d+");
     return needsPort
-        ? List.of(path + ":443") // the default of gRPC, not of etcd
+        ? List.of(path + ":443") // gRPC's default port, not etcd's
         : Stream.of(path.split(",", -1)).distinct().toList();
   }
 

@@ -11,18 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds jetcd itself on the class path, where the order of the jars decides whose classes are used.
+ * Reports that the real jetcd is on the class path together with the bridge. Both have the same
+ * class names, so the order of the jars decides whose classes are loaded.
  *
- * <p>If jetcd comes first, no code of this module is called. So this class is also a name resolver
- * that is never available: gRPC asks all of them when jetcd makes its first channel.
+ * <p>If jetcd comes first, the application never calls the bridge. To detect that case too, this
+ * class is registered as a gRPC name resolver provider. gRPC calls {@link #isAvailable} on all
+ * providers when jetcd creates its first channel. This provider then runs the check, and always
+ * answers that it is not available.
  */
 public final class JetcdConflict extends NameResolverProvider {
-  /** Whether the copy has been logged, which is enough for all clients. */
+  /**
+   * Whether the conflict has been logged. It is logged only once, however many clients are created.
+   */
   private static final AtomicBoolean IS_LOGGED = new AtomicBoolean();
 
   /**
-   * Throws an {@link IllegalStateException} that says what to do, if jetcd is there. A copy inside
-   * of a library is only logged if our classes hide it, because it may not be removable.
+   * Throws an {@link IllegalStateException} with advice if jetcd is on the class path. If the copy
+   * of jetcd is bundled in another library and hidden by the bridge's classes, this method only
+   * logs a warning, because the user may be unable to remove it.
    */
   public static void requireNone() {
     Optional<JetcdCopy> copy = JetcdCopy.find();
@@ -32,7 +38,10 @@ public final class JetcdConflict extends NameResolverProvider {
     copy.ifPresent(JetcdConflict::report);
   }
 
-  /** Logs instead of throwing, which would break every gRPC client of the program. */
+  /**
+   * Logs a conflict instead of throwing, because an exception here would break every gRPC client in
+   * the application.
+   */
   @Override
   protected boolean isAvailable() {
     JetcdCopy.find().ifPresent(JetcdConflict::report);
@@ -44,7 +53,7 @@ public final class JetcdConflict extends NameResolverProvider {
       return;
     }
     Logger log = LoggerFactory.getLogger(JetcdConflict.class);
-    if (!log.isErrorEnabled()) { // SLF4J has no provider
+    if (!log.isErrorEnabled()) { // SLF4J has no logging backend.
       System.getLogger(JetcdConflict.class.getName())
           .log(copy.isHidden() ? Level.WARNING : Level.ERROR, copy.advice());
     } else if (copy.isHidden()) {

@@ -9,19 +9,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * jetcd's own classes on the class path.
+ * A copy of the real jetcd's classes that was found on the class path.
  *
- * @param location the jar or directory that has them
+ * @param location the jar or directory that contains the copy
  */
 record JetcdCopy(Kind kind, String location) {
-  /** What only jetcd has, since version 0.7 and before. */
+  /**
+   * Class files that exist in jetcd but not in the bridge. The first exists since jetcd 0.7, and
+   * the second in older versions.
+   */
   private static final List<String> THEIRS =
       List.of("io/etcd/jetcd/impl/ClientImpl.class", "io/etcd/jetcd/ClientImpl.class");
 
   private static final String SHARED = "io/etcd/jetcd/ClientBuilder.class";
   private static final String OURS = JetcdCopy.class.getName().replace('.', '/') + ".class";
 
-  /** The loader is null on the boot class path, where agents may be. */
+  /**
+   * The class loader to search. Falls back to the system class loader if the bridge is on the boot
+   * class path, as it may be in a Java agent.
+   */
   private static final ClassLoader LOADER =
       Objects.requireNonNullElseGet(
           JetcdCopy.class.getClassLoader(), ClassLoader::getSystemClassLoader);
@@ -40,19 +46,22 @@ record JetcdCopy(Kind kind, String location) {
       %s has its own copy of jetcd, which excluding io.etcd artifacts does not remove. If that \
       jar contains only jetcd, exclude the jar itself.\s""";
 
-  /** Where the classes are, the worst case first. */
+  /** Where jetcd's classes are, ordered from the worst case to the most harmless. */
   enum Kind {
     /** In jetcd's own jar. */
     JETCD_CORE,
-    /** In one jar with ours. */
+    /** Merged into the same jar as the bridge's classes. */
     MERGED,
-    /** In another jar, whose classes are used. */
+    /** In another library's jar that comes before the bridge, so jetcd's classes are loaded. */
     BEFORE_OURS,
-    /** In another jar, whose classes ours hide. */
+    /** In another library's jar that comes after the bridge, so the bridge's classes are loaded. */
     BEHIND_OURS
   }
 
-  /** Returns the worst of the copies. */
+  /**
+   * Searches the class path for jetcd. If there are several copies, returns the one with the worst
+   * {@link Kind}.
+   */
   static Optional<JetcdCopy> find() {
     return THEIRS.stream()
         .flatMap(JetcdCopy::locations)
@@ -75,7 +84,10 @@ record JetcdCopy(Kind kind, String location) {
     return LOADER.resources(file).map(found -> location(found, file));
   }
 
-  /** Returns where a class is loaded from. The order of {@link #locations} does not tell. */
+  /**
+   * Returns the jar or directory from which a class file is actually loaded. The order of {@link
+   * #locations} does not reliably show that.
+   */
   private static Optional<String> used(String file) {
     return Optional.ofNullable(LOADER.getResource(file)).map(found -> location(found, file));
   }
@@ -84,12 +96,15 @@ record JetcdCopy(Kind kind, String location) {
     return found.toString().replace(file, "").replaceAll("^jar:|!?/$", "");
   }
 
-  /** Returns whether the program runs on Rondo all the same. */
+  /**
+   * Returns whether the bridge's classes hide this copy, so that the application still runs on
+   * Rondo.
+   */
   boolean isHidden() {
     return kind == Kind.BEHIND_OURS;
   }
 
-  /** Returns what this means for the program, and what can be done. */
+  /** Returns a message that explains the effect on the application and how to fix it. */
   String advice() {
     return switch (kind) {
       case JETCD_CORE ->

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Continues every call with the messages in jetcd's package, to which the interceptors of programs
- * cast. Watches, leases, locks, logins and probes start with Rondo's own.
+ * Converts the protobuf messages of every call to the classes in jetcd's package, because an
+ * application's interceptors may cast messages to those classes. The conversion is needed for
+ * watches, leases, locks, logins and probes, which use Rondo's own message classes.
  */
 final class JetcdMessageInterceptor implements ClientInterceptor {
   private final Map<String, MethodDescriptor<?, ?>> methods =

@@ -12,21 +12,30 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * jetcd's settings for retries. They never end an attempt.
+ * Applies the retry settings of jetcd's builder. These settings only prevent further retries, and
+ * never cancel an attempt that is in flight.
  *
- * <p>Rondo retries sooner and more often than jetcd, so a number of attempts alone would give up
- * too early. A call is given up once it has had its attempts and twice the time that their delays
- * can take, which is ten seconds by default. Times count from the first failure.
+ * <p>Rondo retries sooner and more often than jetcd, so counting attempts alone would give up too
+ * early. A call therefore fails only when it has used up its retries and, in addition, twice the
+ * time that jetcd could have spent in backoff has passed. That time is 10 s by default. All times
+ * are measured from the call's first failure.
  *
- * @param retries how many there are at least
- * @param delays the longest time that jetcd waits between all of them
- * @param maxDuration after this time there are none, however few there were
+ * @param retries the minimum number of retries
+ * @param delays the longest total time that jetcd spends in backoff between those retries
+ * @param maxDuration the time after which no retry starts, even if the call has had fewer than
+ *     {@code retries}
  */
 record RetrySettings(int retries, Duration delays, Duration maxDuration) {
-  /** After this time etcd ends a call for which it has no quorum, with its default settings. */
+  /**
+   * The time after which an etcd member with default settings fails a request for which it has no
+   * quorum.
+   */
   private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(7);
 
-  /** Allows for servers with a longer election timeout, which wait longer. */
+  /**
+   * The minimum time for which a call waits for a leader. It is well above {@link #ETCD_TIMEOUT},
+   * because members with a longer election timeout also wait longer.
+   */
   private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(30);
 
   static RetrySettings of(ClientBuilder builder) {
@@ -39,14 +48,20 @@ record RetrySettings(int retries, Duration delays, Duration maxDuration) {
             Objects.requireNonNullElse(builder.retryMaxDuration(), JetcdCalls.NO_TIMEOUT)));
   }
 
-  /** Returns a time after which jetcd has given up a call if there is no leader. */
+  /**
+   * Returns how long a call waits while the cluster has no leader. By that time, jetcd would have
+   * given up too.
+   */
   Duration leaderWait() {
     Duration retrying =
         Collections.min(List.of(maxDuration, ETCD_TIMEOUT.multipliedBy(retries).plus(delays)));
     return Collections.max(List.of(MIN_LEADER_WAIT, retrying.plus(ETCD_TIMEOUT)));
   }
 
-  /** Returns what says for each failure of one call whether a retry may follow. */
+  /**
+   * Creates the retry limit for one call. The predicate is called for each failure, and returns
+   * whether the call may be retried.
+   */
   Predicate<Code> limit(LongSupplier nanoTime) {
     return new Predicate<>() {
       private int failures;
@@ -54,7 +69,8 @@ record RetrySettings(int retries, Duration delays, Duration maxDuration) {
 
       @Override
       public boolean test(Code code) {
-        // jetcd's calls wait for a leader at the member, and the other codes are not for retries
+        // NO_LEADER does not count, because jetcd's call would wait at the member instead of
+        // failing. Errors that are not transient are not subject to this limit.
         if (code == Code.NO_LEADER || !code.isTransient()) {
           return true;
         }
@@ -71,6 +87,7 @@ record RetrySettings(int retries, Duration delays, Duration maxDuration) {
     return passed.compareTo(maxDuration) < 0
         && (failures <= retries
             || passed.compareTo(delays.multipliedBy(2)) < 0
-            || code == Code.TOO_MANY_REQUESTS); // which calls of a burst get it is chance
+            // in a burst, it is pure chance which calls get this error
+            || code == Code.TOO_MANY_REQUESTS);
   }
 }

@@ -10,10 +10,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs a line for each setting of jetcd's builder that does not do what its name says. */
+/**
+ * Logs a warning for each setting of jetcd's builder that the bridge ignores, or that may not work
+ * as the user expects.
+ */
 final class UnusedSettings {
   private static final Logger log = LoggerFactory.getLogger(Client.class);
 
+  /** A setting that the bridge ignores. {@code instead} describes what the client does instead. */
   private record Unused(String name, Function<ClientBuilder, Object> value, String instead) {}
 
   private static final List<Unused> UNUSED =

@@ -1,6 +1,6 @@
 /**
- * Turns the settings of jetcd's builder into those of a connection, and checks the class path.
- * Start at {@code BuilderSettings}.
+ * Converts the settings of jetcd's builder to connection settings, and checks that the real jetcd
+ * is not on the class path. Start with {@code BuilderSettings}.
  */
 @NullMarked
 package dev.rondo.etcd.jetcd.settings;

@@ -1,6 +1,6 @@
 package io.etcd.jetcd.common.exception;
 
-/** A client was used after {@code close}. */
+/** Indicates that a client has been closed. */
 public class ClosedClientException extends EtcdException {
   private static final long serialVersionUID = 1L;
 

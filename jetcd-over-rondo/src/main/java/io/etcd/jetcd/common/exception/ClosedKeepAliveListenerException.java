@@ -1,6 +1,6 @@
 package io.etcd.jetcd.common.exception;
 
-/** A listener for renewals was used after {@code close}. */
+/** Indicates that a lease renewal listener was used after it had been closed. */
 public class ClosedKeepAliveListenerException extends EtcdException {
   private static final long serialVersionUID = 1L;
 

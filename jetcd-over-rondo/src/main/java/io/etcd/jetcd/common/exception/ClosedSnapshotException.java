@@ -1,6 +1,6 @@
 package io.etcd.jetcd.common.exception;
 
-/** A snapshot was used after {@code close}. */
+/** Indicates that a snapshot was used after it had been closed. */
 public class ClosedSnapshotException extends EtcdException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.etcd.jetcd.common.exception;
 
-/** A watch was used after {@code close}. */
+/** Indicates that a watch was used after it had been closed. */
 public class ClosedWatcherException extends EtcdException {
   private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,11 @@ package io.etcd.jetcd.common.exception;
 
 import dev.rondo.etcd.api.Code;
 
-/** A watch has missed changes for good. Read the keys again, and watch from there. */
+/**
+ * Indicates that a watch has permanently missed changes, because etcd has compacted them or the
+ * cluster has been restored from a backup. To recover, read the keys again, and start a new watch
+ * after the revision of that read.
+ */
 public class CompactedException extends EtcdException {
   private static final long serialVersionUID = 1L;
 

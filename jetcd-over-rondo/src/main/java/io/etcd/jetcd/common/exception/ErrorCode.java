@@ -1,6 +1,9 @@
 package io.etcd.jetcd.common.exception;
 
-/** gRPC's status codes, without {@code OK}. */
+/**
+ * The error code of an {@link EtcdException}. The constants are gRPC's status codes, except for
+ * {@code OK}.
+ */
 public enum ErrorCode {
   CANCELLED,
   UNKNOWN,

@@ -1,6 +1,9 @@
 package io.etcd.jetcd.common.exception;
 
-/** A failure with a code. If a call has failed, Rondo's own exception is among the causes. */
+/**
+ * An etcd failure with an {@link ErrorCode}. If it reports a failed call, Rondo's own exception is
+ * among its causes.
+ */
 public class EtcdException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +14,7 @@ public class EtcdException extends RuntimeException {
     this.errorCode = errorCode;
   }
 
-  /** Returns the code to branch on. */
+  /** Returns the error code, which tells you what kind of failure this is. */
   public ErrorCode getErrorCode() {
     return errorCode;
   }

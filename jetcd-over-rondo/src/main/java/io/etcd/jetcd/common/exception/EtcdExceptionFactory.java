@@ -2,7 +2,7 @@ package io.etcd.jetcd.common.exception;
 
 import io.grpc.Status;
 
-/** Creates exceptions. */
+/** Static factory methods for {@link EtcdException} and its subclasses. */
 public final class EtcdExceptionFactory {
   /** Returns an exception without a cause. */
   public static EtcdException newEtcdException(ErrorCode errorCode, String text) {
@@ -14,43 +14,52 @@ public final class EtcdExceptionFactory {
     return new EtcdException(errorCode, text, cause);
   }
 
-  /** Returns the exception of a watch that needs revisions before {@code oldest}. */
+  /**
+   * Returns the exception for a watch that needs compacted revisions. {@code oldest} is the oldest
+   * revision that is still available.
+   */
   public static CompactedException newCompactedException(long oldest) {
     return new CompactedException(oldest);
   }
 
-  /** Returns the exception of a closed listener for renewals. */
+  /** Returns the exception for a lease renewal listener that has been closed. */
   public static ClosedKeepAliveListenerException newClosedKeepAliveListenerException() {
     return new ClosedKeepAliveListenerException();
   }
 
-  /** Returns the exception of a closed snapshot. */
+  /** Returns the exception for a snapshot that has been closed. */
   public static ClosedSnapshotException newClosedSnapshotException() {
     return new ClosedSnapshotException();
   }
 
-  /** Returns the exception of a closed watch. */
+  /** Returns the exception for a watch that has been closed. */
   public static ClosedWatcherException newClosedWatcherException() {
     return new ClosedWatcherException();
   }
 
-  /** Returns the exception of a closed client for watches. */
+  /** Returns the exception for a watch client that has been closed. */
   public static ClosedClientException newClosedWatchClientException() {
     return new ClosedClientException("the client for watches is closed");
   }
 
-  /** Returns the exception of a closed client for leases. */
+  /** Returns the exception for a lease client that has been closed. */
   public static ClosedClientException newClosedLeaseClientException() {
     return new ClosedClientException("the client for leases is closed");
   }
 
-  /** Sets the thread's interrupt flag again, and returns an exception to throw. */
+  /**
+   * Restores the current thread's interrupt flag, and returns an exception with the code {@code
+   * CANCELLED} for the caller to throw.
+   */
   public static EtcdException handleInterrupt(InterruptedException interrupt) {
     Thread.currentThread().interrupt();
     return new EtcdException(ErrorCode.CANCELLED, "the thread was interrupted", interrupt);
   }
 
-  /** Returns {@code failure} if it has the right type, or else converts its gRPC status. */
+  /**
+   * Returns {@code failure} itself if it is an {@link EtcdException}. Otherwise returns a new
+   * exception for its gRPC status.
+   */
   public static EtcdException toEtcdException(Throwable failure) {
     return failure instanceof EtcdException known
         ? known
