@@ -15,12 +15,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads and writes <code>{"Op":0,"Addr":"10.0.0.7:8080","Metadata":null}</code>. */
+/**
+ * Converts between a {@link ServiceAddress} and the JSON format of etcd's Go client, such as <code>
+ * {"Op":0,"Addr":"10.0.0.7:8080","Metadata":null}</code>.
+ */
 final class AddressCodec implements Codec<ServiceAddress> {
-  /** Unlike {@code JsonParser}, the adapter refuses what is not JSON. */
+  /** Parses entries. Unlike the lenient {@code JsonParser}, this adapter rejects invalid JSON. */
   private static final TypeAdapter<JsonElement> JSON = new Gson().getAdapter(JsonElement.class);
 
-  /** Limits an entry, because its JSON tree can take 40 times as much memory, in every caller. */
+  /**
+   * Limits the size of a registry entry. Every caller parses each entry, and the JSON tree can take
+   * 40 times as much memory as the text.
+   */
   private static final int MAX_BYTES = 256 * 1024;
 
   @Override
@@ -32,10 +38,10 @@ final class AddressCodec implements Codec<ServiceAddress> {
     JsonObject metadata = new JsonObject();
     new TreeMap<>(address.metadata()).forEach(metadata::addProperty);
     JsonObject entry = new JsonObject();
-    entry.addProperty("Op", 0); // "add"; readers ignore it
+    entry.addProperty("Op", 0); // 0 means "add" in Go; readers ignore this field
     entry.addProperty("Addr", address.hostAndPort());
     entry.add("Metadata", address.metadata().isEmpty() ? JsonNull.INSTANCE : metadata);
-    return checkSize(Bytes.utf8(entry.toString())); // or no caller would find the instance
+    return checkSize(Bytes.utf8(entry.toString())); // callers would skip a larger entry
   }
 
   private static Bytes checkSize(Bytes entry) {
@@ -49,7 +55,8 @@ final class AddressCodec implements Codec<ServiceAddress> {
 
   @Override
   public ServiceAddress decode(Bytes bytes) {
-    Map<String, JsonElement> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Go
+    // Go also ignores the case of field names.
+    Map<String, JsonElement> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     parse(checkSize(bytes))
         .entrySet()
         .forEach(field -> fields.put(field.getKey(), field.getValue()));
@@ -67,7 +74,8 @@ final class AddressCodec implements Codec<ServiceAddress> {
         return entry;
       }
     } catch (IOException e) {
-      // Reported below, without this cause: Gson quotes parts of the entry, which may be secret.
+      // Reported below, but without this cause, because Gson's message quotes parts of the entry,
+      // which may contain secrets.
     }
     throw new IllegalArgumentException("an entry must be a JSON object");
   }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Registers gRPC servers in etcd, and lets channels find them. Immutable and safe for use by many
- * threads.
+ * Service discovery for grpc-java. It registers gRPC servers in etcd, and installs a name resolver
+ * with which channels find those servers. Immutable and thread-safe.
  *
  * <pre>{@code
  * EtcdNaming naming = EtcdNaming.over(etcd, "services/");
@@ -27,7 +27,11 @@ import java.util.Objects;
  * }</pre>
  */
 public final class EtcdNaming {
-  /** Longer than a caller needs to leave a frozen or isolated member of etcd. */
+  /**
+   * How long a server keeps serving after it has left the registry. This is longer than a caller's
+   * etcd client needs to fail over from a frozen or partitioned member, and so to notice the
+   * removal.
+   */
   private static final Duration DEFAULT_DRAIN_TIME = Duration.ofSeconds(6);
 
   private final ServiceRegistry<ServiceAddress> registry;
@@ -42,25 +46,31 @@ public final class EtcdNaming {
   }
 
   /**
-   * Returns the naming of the services below a root. The caller closes {@code etcd}.
+   * Returns an {@code EtcdNaming} for the services that are registered under a key prefix. You
+   * remain responsible for closing {@code etcd}.
    *
-   * @param root such as {@code services/}. Go programs put it before the service, as in {@code
-   *     etcd:///services/orders}. With an empty root, targets are the same in both languages
+   * @param root the key prefix, such as {@code services/}. Go clients have no root, so they include
+   *     the prefix in the target, as in {@code etcd:///services/orders}. With an empty root,
+   *     targets are the same in Java and Go.
    */
   public static EtcdNaming over(Etcd etcd, String root) {
     return over(etcd.coordination().registry(root, ServiceAddress.codec()));
   }
 
   /**
-   * Returns the naming of a registry, which may have a namespace, or another time to live or grace.
+   * Returns an {@code EtcdNaming} that uses the given registry. Use this method if you need a
+   * namespace, or a different time to live (TTL) or grace period.
    */
   public static EtcdNaming over(ServiceRegistry<ServiceAddress> registry) {
     return new EtcdNaming(Objects.requireNonNull(registry, "registry"), DEFAULT_DRAIN_TIME, true);
   }
 
   /**
-   * Returns a naming whose servers go on serving for this long after they have left the registry; 6
-   * seconds by default.
+   * Returns a copy with a different drain time. This is how long a {@link RegisteredServer} that is
+   * being closed keeps serving after it has left the registry, so that callers can notice its
+   * removal. The default is 6 s.
+   *
+   * @throws IllegalArgumentException if {@code drainTime} is negative
    */
   public EtcdNaming withDrainTime(Duration drainTime) {
     if (drainTime.isNegative()) {
@@ -71,21 +81,23 @@ public final class EtcdNaming {
   }
 
   /**
-   * Returns a naming whose resolver supplies the policy {@code round_robin}, as it does by default,
-   * or does not. gRPC ignores a channel's {@code defaultServiceConfig}, with its retries and
-   * timeouts, if the resolver supplies a policy. Otherwise each channel has to name its own, or it
-   * sends all calls to one instance.
+   * Returns a copy whose resolver does or does not supply the load balancing policy {@code
+   * round_robin}. By default, it does.
+   *
+   * <p>If the resolver supplies a policy, gRPC ignores a channel's {@code defaultServiceConfig},
+   * including its retries and timeouts. To keep that config, pass false, and set a policy on each
+   * channel yourself. A channel without a policy sends all calls to one instance.
    */
   public EtcdNaming withRoundRobin(boolean isRoundRobin) {
     return new EtcdNaming(registry, drainTime, isRoundRobin);
   }
 
   /**
-   * Registers a server with the address that it listens on; see {@link #register(String, Server,
-   * ServiceAddress)}.
+   * Registers a server under the address that it listens on. Otherwise the same as {@link
+   * #register(String, Server, ServiceAddress)}.
    *
-   * @throws IllegalArgumentException if the server listens on all interfaces, or not on an IP
-   *     address
+   * @throws IllegalArgumentException unless the server listens on exactly one specific IP address;
+   *     for example, if it listens on all interfaces
    */
   public RegisteredServer register(String service, Server server) {
     checkRunning(server);
@@ -106,11 +118,13 @@ public final class EtcdNaming {
   }
 
   /**
-   * Registers a server until the result is closed, which also shuts the server down. Does not
-   * block, and works while etcd is down.
+   * Registers a running server as an instance of a service. The server stays registered until you
+   * close the returned handle, which also shuts the server down. This method does not block, and
+   * also works while etcd is unreachable.
    *
-   * @param address where callers reach the server; its host and port are the id of the instance
-   * @throws IllegalStateException if the server is not running
+   * @param address the address at which callers reach the server. Its host and port also serve as
+   *     the instance ID.
+   * @throws IllegalStateException if the server has not been started, or has been shut down
    */
   public RegisteredServer register(String service, Server server, ServiceAddress address) {
     checkRunning(server);
@@ -138,13 +152,16 @@ public final class EtcdNaming {
   }
 
   /**
-   * Installs the resolver for all channels of this JVM that are built from now on. It hides an
-   * earlier one of the same scheme until it is closed, and channels keep the resolver that they
-   * were built with.
+   * Installs a name resolver for the given URI scheme. It applies to all channels that are built in
+   * this JVM from now on.
    *
-   * @param scheme in lower case
-   * @return close it after the channels, to remove the resolver and end its watches
-   * @throws IllegalStateException if another library has a resolver for the scheme
+   * <p>If you have already installed a resolver for the same scheme, the new resolver takes its
+   * place until you close the new one. Each channel keeps the resolver that it was built with.
+   *
+   * @param scheme a URI scheme in lower case
+   * @return a subscription that removes the resolver and stops its watches when you close it. Close
+   *     your channels first.
+   * @throws IllegalStateException if another library has registered a resolver for the scheme
    */
   public Subscription installResolver(String scheme) {
     return new ServiceResolverProvider(scheme, registry, isRoundRobin).install();

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The IP addresses of the hosts of one channel. Each name is looked up by itself, so a slow one
- * delays no other instance. Confined to the channel's synchronization context.
+ * Resolves the host names of one channel's service instances to IP addresses, and refreshes them
+ * periodically. Each name is looked up separately, so a slow lookup delays no other instance. Use
+ * this class only in the channel's synchronization context.
  */
 final class HostLookups {
   private static final Logger log = LoggerFactory.getLogger(HostLookups.class);
@@ -31,16 +32,19 @@ final class HostLookups {
       Pattern.compile(
           "((25[0-5]|(2[0-4]|1\\d|[1-9]?)\\d)\\.){3}(25[0-5]|(2[0-4]|1\\d|[1-9]?)\\d)|.*:.*");
 
-  /** The JVM's cache answers most of these lookups. */
+  /**
+   * How often all host names are looked up again. The interval can be short, because the JVM's DNS
+   * cache answers most lookups.
+   */
   private static final long INTERVAL_SECONDS = 5;
 
-  /** Each lookup blocks a thread. */
+  /** Limits the number of concurrent lookups, because each lookup blocks a thread. */
   private static final int MAX_RUNNING = 32;
 
   private final NameResolver.Args args;
   private final Runnable onChange;
   private final Map<String, Set<InetAddress>> found =
-      new HashMap<>(); // empty for a host that never resolved
+      new HashMap<>(); // The set is empty if all lookups of the host have failed.
   private final Set<String> queued = new LinkedHashSet<>();
   private final Set<String> running = new HashSet<>();
   private Set<String> hosts = Set.of();
@@ -62,7 +66,10 @@ final class HostLookups {
                 args.getScheduledExecutorService());
   }
 
-  /** Replaces the hosts. Those that are IP addresses are known when this returns. */
+  /**
+   * Replaces the set of hosts to resolve. Hosts that are IP addresses are resolved before this
+   * method returns.
+   */
   void follow(Set<String> others) {
     hosts = others;
     found.keySet().retainAll(hosts);
@@ -70,12 +77,12 @@ final class HostLookups {
     lookUp(hosts.stream().filter(host -> !found.containsKey(host)).toList());
   }
 
-  /** Returns whether the first lookup of a host has not ended yet. */
+  /** Returns whether any host is still waiting for the result of its first lookup. */
   boolean isWaiting() {
     return found.size() < hosts.size();
   }
 
-  /** Returns the known addresses of an instance; empty if there are none. */
+  /** Returns an instance's socket addresses, or an empty list if its host has not been resolved. */
   List<SocketAddress> socketsOf(ServiceAddress instance) {
     return found.getOrDefault(instance.host(), Set.of()).stream()
         .<SocketAddress>map(address -> new InetSocketAddress(address, instance.port()))
@@ -85,7 +92,7 @@ final class HostLookups {
   private void lookUp(Collection<String> some) {
     for (String host : some) {
       if (IP_ADDRESS.matcher(host).matches()) {
-        store(host, resolve(host)); // only parses it
+        store(host, resolve(host)); // parses the address without a DNS lookup
       } else if (!running.contains(host)) {
         queued.add(host);
       }
@@ -130,7 +137,10 @@ final class HostLookups {
     startQueued();
   }
 
-  /** Returns whether something has changed. A host keeps its addresses while DNS fails. */
+  /**
+   * Stores the result of a lookup, and returns whether anything has changed. If the lookup has
+   * failed, the host keeps its previous addresses.
+   */
   private boolean store(String host, Set<InetAddress> addresses) {
     if (found.containsKey(host) && (addresses.isEmpty() || addresses.equals(found.get(host)))) {
       return false;

@@ -7,8 +7,8 @@ import io.grpc.Server;
 import java.time.Duration;
 
 /**
- * A gRPC server that callers find in etcd. Close it to stop the server without a failed request.
- * Safe for use by many threads.
+ * The handle of a gRPC server that is registered in etcd. Close this handle, instead of shutting
+ * the server down directly, to stop the server without failing requests. Thread-safe.
  */
 public final class RegisteredServer implements AutoCloseable {
   private static final Duration CALLS_TIMEOUT = Duration.ofSeconds(10);
@@ -24,30 +24,44 @@ public final class RegisteredServer implements AutoCloseable {
     this.drainTime = drainTime;
   }
 
-  /** Returns the registration, to see where it stands or to change its metadata. */
+  /**
+   * Returns the server's registration, with which you can check whether the server is currently
+   * registered, or change its metadata.
+   */
   public ServiceRegistration<ServiceAddress> registration() {
     return registration;
   }
 
-  /** Does the same as {@link #close(Duration)}, with 10 seconds for calls in flight. */
+  /**
+   * Stops the server gracefully like {@link #close(Duration)}, and gives calls in flight 10 s to
+   * complete.
+   */
   @Override
   public void close() {
     close(CALLS_TIMEOUT);
   }
 
   /**
-   * Leaves the registry, goes on serving for the drain time, and then shuts the server down. If
-   * etcd does not confirm the leave within the timeout of a call, the server stops all the same. An
-   * interrupt stops it right after the leave.
+   * Stops the server gracefully. This method blocks while it takes three steps:
    *
-   * @param timeout how long calls may take that are still in flight after the drain time; then they
-   *     are cancelled
+   * <ol>
+   *   <li>It removes the server from the registry. If etcd does not confirm the removal within the
+   *       etcd client's call timeout, the shutdown continues anyway.
+   *   <li>It lets the server keep serving for the {@linkplain EtcdNaming#withDrainTime drain time},
+   *       so that callers can notice the removal.
+   *   <li>It shuts the server down, and waits for calls in flight.
+   * </ol>
+   *
+   * <p>If the thread is interrupted, the server is stopped immediately after the first step.
+   *
+   * @param timeout how long to wait in the last step, before the remaining calls are cancelled
    */
   public void close(Duration timeout) {
     try {
       registration.close();
       server.awaitTermination(
-          NANOSECONDS.convert(drainTime), NANOSECONDS); // ends early if the server is gone
+          // Waits for the drain time, but returns early if the server has terminated.
+          NANOSECONDS.convert(drainTime), NANOSECONDS);
       server.shutdown().awaitTermination(NANOSECONDS.convert(timeout), NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

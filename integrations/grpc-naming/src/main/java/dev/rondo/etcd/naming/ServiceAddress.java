@@ -6,24 +6,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where an instance of a service listens.
+ * The address at which callers reach one instance of a service, with optional metadata. Immutable.
  *
- * @param host a name or an IP address; brackets around an IPv6 address are removed
- * @param port from 1 to 65535
- * @param metadata anything that callers want to know about the instance
+ * @param host a host name or an IP address. Brackets around an IPv6 address are removed.
+ * @param port the port, from 1 to 65535
+ * @param metadata any further information about the instance that its callers need
  */
 public record ServiceAddress(String host, int port, Map<String, String> metadata) {
   private static final Pattern HOST =
       Pattern.compile("[\\w.-]{1,254}|\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*(%[\\w.-]+)?");
   private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d{1,5})");
 
-  /** Checks host and port, and copies the metadata. */
+  /**
+   * Validates the host and the port, and copies the metadata.
+   *
+   * @throws IllegalArgumentException if the host is malformed, or the port is out of range
+   */
   public ServiceAddress {
     if (host.startsWith("[") && host.endsWith("]")) {
       host = host.substring(1, host.length() - 1);
     }
     if (!HOST.matcher(host).matches()) {
-      // It is not quoted, because a URL in its place may contain a password.
+      // The message omits the host, because a URL that is passed by mistake may contain a password.
       throw new IllegalArgumentException(
           "host must be an ASCII host name or an IP address, without a scheme or port");
     }
@@ -47,9 +51,13 @@ public record ServiceAddress(String host, int port, Map<String, String> metadata
   }
 
   /**
-   * Returns the codec for the JSON of etcd's Go package {@code naming/endpoints}. Go allows any
-   * JSON as metadata. The codec reads the fields of an object, each as JSON unless it is a string,
-   * and ignores other metadata. It neither reads nor writes an entry of more than 256 KiB.
+   * Returns the codec for registry entries in the JSON format of etcd's Go package {@code
+   * naming/endpoints}. The codec rejects entries larger than 256 KiB, both when encoding and when
+   * decoding.
+   *
+   * <p>Go allows any JSON value as metadata. If that value is a JSON object, each of its fields
+   * becomes a metadata entry, and a field value that is not a string becomes its JSON text. Any
+   * other kind of metadata is ignored.
    */
   public static Codec<ServiceAddress> codec() {
     return new AddressCodec();
@@ -60,7 +68,7 @@ public record ServiceAddress(String host, int port, Map<String, String> metadata
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }
 
-  /** Returns host and port, but not the metadata, which may be secret. */
+  /** Returns {@code host:port}. The metadata is omitted, because it may contain secrets. */
   @Override
   public String toString() {
     return hostAndPort();

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the instances of one service to one channel. All its state is confined to the channel's
- * synchronization context.
+ * The gRPC name resolver for one channel. It passes the addresses of one service's instances to the
+ * channel whenever they change. Its state is accessed only in the channel's synchronization
+ * context.
  */
 final class ServiceResolver extends NameResolver {
   private static final Attributes.Key<Status> REASON = Attributes.Key.create("reason");
@@ -32,9 +33,9 @@ final class ServiceResolver extends NameResolver {
   private final HostLookups hosts;
   private final List<Subscription> subscriptions = new ArrayList<>();
 
-  private @Nullable Listener2 channel; // from the start to the shutdown
+  private @Nullable Listener2 channel; // null before start() and after shutdown()
   private Collection<ServiceAddress> instances = List.of();
-  private boolean hasServers; // in the last result
+  private boolean hasServers; // whether the last result contained any addresses
 
   ServiceResolver(
       String root,
@@ -50,7 +51,10 @@ final class ServiceResolver extends NameResolver {
     this.hosts = new HostLookups(args, this::publish);
   }
 
-  /** Returns the service as a host name, which TLS expects in the servers' certificates. */
+  /**
+   * Returns the service name, converted to a valid host name. With TLS, the servers' certificates
+   * must contain this name.
+   */
   @Override
   public String getServiceAuthority() {
     return service.replaceAll("[^A-Za-z0-9.-]", "-");
@@ -75,8 +79,11 @@ final class ServiceResolver extends NameResolver {
   }
 
   /**
-   * Reads the status anew, because a list may have overtaken the notification. A stale directory is
-   * no failure.
+   * Fails the channel's calls if the instances cannot be read from etcd at all. A list that is
+   * merely stale is still used.
+   *
+   * <p>This method reads the current status instead of using the one from the notification, because
+   * a list of instances may have arrived in the meantime.
    */
   private void reportFailure() {
     DirectoryStatus status = directory.status();
@@ -112,10 +119,15 @@ final class ServiceResolver extends NameResolver {
   }
 
   /**
-   * Of gRPC's policies, only {@code pick_first} drops its connections on an empty list or an error.
-   * So it replaces the channel's policy for a moment. A resolver can name a policy only in a whole
-   * service config, so the next result gives the channel its own back. A call that falls between
-   * the steps gets gRPC's own error, which quotes the attributes.
+   * Makes the channel drop its connections, and fail calls with {@code failure}.
+   *
+   * <p>Of gRPC's load balancing policies, only {@code pick_first} drops its connections when it
+   * gets an empty address list or an error. This method therefore switches the channel to {@code
+   * pick_first} briefly. A resolver can set a policy only by supplying a whole service config, so a
+   * second result then restores the channel's usual config.
+   *
+   * <p>A call that starts between these steps fails with gRPC's own error. That error quotes the
+   * result's attributes, which is why they include the reason.
    */
   private void failCalls(Listener2 listener, Status failure) {
     if (hasServers) {

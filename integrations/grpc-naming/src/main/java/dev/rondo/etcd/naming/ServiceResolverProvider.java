@@ -14,16 +14,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the resolvers for one scheme. It keeps the directory of each target open, because an idle
- * channel drops its resolver, and etcd may be down when the channel needs the next one.
+ * Creates the gRPC name resolvers for one URI scheme.
+ *
+ * <p>The provider keeps one {@link ServiceDirectory} (a local view of the instances) open for each
+ * target, and shares it among resolvers. gRPC shuts down the resolver of an idle channel, and etcd
+ * may be unreachable when the channel becomes active and needs a new resolver.
  */
 final class ServiceResolverProvider extends NameResolverProvider {
-  /** Below that of {@code dns}, which stays the scheme of targets that name none. */
+  /**
+   * Lower than the priority of gRPC's {@code dns} provider, so that {@code dns} remains the default
+   * for targets without a scheme.
+   */
   private static final int PRIORITY = 4;
 
   private static final NameResolverRegistry GRPC = NameResolverRegistry.getDefaultRegistry();
 
-  /** The newest first, and guarded by itself. gRPC knows only the newest of each scheme. */
+  /**
+   * All installed providers, newest first. Only the newest provider for each scheme is registered
+   * with gRPC. Guarded by its own lock.
+   */
   private static final Deque<ServiceResolverProvider> INSTALLED = new ArrayDeque<>();
 
   private final String scheme;

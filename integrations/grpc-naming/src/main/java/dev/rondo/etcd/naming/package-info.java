@@ -1,10 +1,10 @@
 /**
- * Lets gRPC channels find their servers in etcd. Start with {@link
- * dev.rondo.etcd.naming.EtcdNaming}.
+ * Service discovery for grpc-java: servers register their addresses in etcd, and channels resolve
+ * targets such as {@code etcd:///orders}. Start with {@link dev.rondo.etcd.naming.EtcdNaming}.
  *
- * <p>Inside, {@code ServiceResolverProvider} has a directory for each target, {@code
- * ServiceResolver} passes its instances to one channel, and {@code HostLookups} resolves their host
- * names.
+ * <p>Internally, {@code ServiceResolverProvider} keeps a local view of the instances for each
+ * target, {@code ServiceResolver} passes those instances to one channel, and {@code HostLookups}
+ * resolves their host names.
  */
 @NullMarked
 package dev.rondo.etcd.naming;

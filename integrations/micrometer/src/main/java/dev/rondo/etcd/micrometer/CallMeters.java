@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Times the attempts of all calls and the calls in the background, and counts failures. */
+/**
+ * Records the meters that are based on calls: timers for attempts and background calls, and
+ * counters for retries, failures and unknown outcomes.
+ */
 final class CallMeters implements CallObserver {
   private record AttemptKind(Optional<Endpoint> endpoint, Optional<Code> failure) {}
 
@@ -25,7 +28,8 @@ final class CallMeters implements CallObserver {
   private final RegisteredMeters meters;
   private final Map<AttemptKind, Timer> attempts = new ConcurrentHashMap<>();
 
-  // Without tags, so that they exist from the start and an alert sees their first increase.
+  // These counters have no per-call tags, so they can be registered up front with the value 0. An
+  // alert can then see their first increase.
   private final Counter retries;
   private final Counter unknownOutcomes;
 
@@ -97,14 +101,19 @@ final class CallMeters implements CallObserver {
     return timer;
   }
 
-  /** Keeps the number of timers bounded where members come and go under new addresses. */
+  /**
+   * Removes the timers of endpoints that the connection no longer has. Otherwise, timers would
+   * accumulate if members keep being replaced under new addresses.
+   */
   synchronized void removeTimersOfFormerEndpoints() {
     List<Endpoint> current = connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
     attempts.forEach(
         (kind, timer) -> {
           if (kind.endpoint().isPresent() && !current.contains(kind.endpoint().get())) {
             attempts.remove(kind);
-            if (!attempts.containsValue(timer)) { // a filter may have merged the endpoints
+            // A MeterFilter may have mapped several endpoints to one timer, which is then still in
+            // use.
+            if (!attempts.containsValue(timer)) {
               meters.remove(timer);
             }
           }

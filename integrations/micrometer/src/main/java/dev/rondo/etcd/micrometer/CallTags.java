@@ -5,7 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.observer.AttemptEnd;
 import dev.rondo.etcd.balancer.observer.CallEnd;
 
-/** The tags that observations and meters have in common. */
+/** The tag names and tag values that observations and meters share. */
 final class CallTags {
   static final String OPERATION = "operation";
   static final String STATUS = "status";

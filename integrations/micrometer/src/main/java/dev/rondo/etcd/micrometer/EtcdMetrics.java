@@ -15,12 +15,19 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Registers the meters of one connection, whose names begin with {@code etcd.client}: members,
- * endpoints and their latency, retries, unknown outcomes, background calls, leases, watches and
- * caches. The timer of the application's calls comes from {@link EtcdObservations}.
+ * A Micrometer {@link MeterBinder} for one etcd connection. Thread-safe.
  *
- * <p>Reading a meter makes no call, and no tag contains a key or a value. Safe for use by many
- * threads.
+ * <pre>{@code
+ * EtcdMetrics metrics = new EtcdMetrics(etcd.connection());
+ * metrics.bindTo(meterRegistry);
+ * }</pre>
+ *
+ * <p>The meters cover members, endpoints and their latency, retries, writes with an unknown
+ * outcome, background calls, leases, watches and caches. Their names begin with {@code
+ * etcd.client}. The timer for the application's own calls comes from {@link EtcdObservations}
+ * instead.
+ *
+ * <p>Reading a meter never sends a request to etcd, and tags never contain keys or values.
  */
 public final class EtcdMetrics implements MeterBinder, AutoCloseable {
   private static final List<String> ENDING_KINDS =
@@ -33,18 +40,24 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
   private final Map<MeterRegistry, RegisteredMeters> registries = new HashMap<>();
   private final List<Subscription> subscriptions = new ArrayList<>();
 
-  /** Creates the meters of {@code connection}, which stays the caller's to close. */
+  /** Creates a binder for {@code connection}. You remain responsible for closing the connection. */
   public EtcdMetrics(Connection connection) {
     this(connection, Tags.empty());
   }
 
-  /** Creates meters with {@code tags}. Connections that share a registry need different values. */
+  /**
+   * Creates a binder that adds {@code tags} to all meters. If several connections share a registry,
+   * give each of them different tag values.
+   */
   public EtcdMetrics(Connection connection, Iterable<Tag> tags) {
     this.connection = Objects.requireNonNull(connection, "connection");
     this.tags = Tags.of(tags);
   }
 
-  /** Registers the meters, and counts from now on. Binding to a registry again has no effect. */
+  /**
+   * Registers the meters, whose counters and timers record events from now on. A second call with
+   * the same registry has no effect.
+   */
   @Override
   public synchronized void bindTo(MeterRegistry registry) {
     RegisteredMeters meters = new RegisteredMeters(registry, tags);
@@ -71,7 +84,8 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
         meters.counter("pauses", "Times that this process was frozen for several seconds");
     Counter disconnects =
         meters.counter("disconnects", "Times that an endpoint was disconnected or unreachable");
-    ENDING_KINDS.forEach(kind -> unhandledEnds(meters, kind)); // so that the first end is a rise
+    // Register these counters with the value 0, so that their first increase is visible.
+    ENDING_KINDS.forEach(kind -> unhandledEnds(meters, kind));
     subscriptions.add(
         connection.addListener(
             event -> {
@@ -95,7 +109,10 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
         kind);
   }
 
-  /** Removes the meters from all registries. Until then, they keep the connection in memory. */
+  /**
+   * Removes the meters from all registries. Until you call this method, the meters prevent the
+   * connection from being garbage collected.
+   */
   @Override
   public synchronized void close() {
     subscriptions.forEach(Subscription::close);

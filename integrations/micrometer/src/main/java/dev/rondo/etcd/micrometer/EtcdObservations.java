@@ -12,19 +12,25 @@ import io.micrometer.observation.transport.SenderContext;
 import java.util.Objects;
 
 /**
- * Makes an {@link Observation} of each call of the application, which the registry's handlers turn
- * into a timer and a span. Background calls get none. Safe for use by many threads.
+ * Creates a Micrometer {@link Observation} for each of the application's etcd calls. The registry's
+ * handlers turn the observations into a timer and tracing spans. Background calls are not observed.
+ * Thread-safe.
  *
- * <p>The parent is the current observation of the caller. That is also the current one in the
- * callbacks of the call's future, so calls that are made there stay in the trace.
+ * <pre>{@code
+ * etcd.connection().addObserver(new EtcdObservations(observationRegistry));
+ * }</pre>
  *
- * <p>No observation contains a key or a value. That is why its error is not the exception that the
- * caller gets, whose message may name a key.
+ * <p>An observation's parent is the observation that was current when the call was started. That
+ * parent is also current in the callbacks of the call's future, so calls that you make in a
+ * callback stay in the same trace.
+ *
+ * <p>Observations never contain keys or values. For that reason, the error of a failed observation
+ * is a substitute for the exception that the caller gets, whose message may contain a key.
  *
  * @see dev.rondo.etcd.balancer.Connection#addObserver
  */
 public final class EtcdObservations implements CallObserver {
-  /** The name of the observations, and so of their timer. */
+  /** The name of the observations, which is also the name of their timer. */
   public static final String NAME = "etcd.client.calls";
 
   private final ObservationRegistry registry;
@@ -35,7 +41,10 @@ public final class EtcdObservations implements CallObserver {
     this(registry, KeyValues.empty());
   }
 
-  /** Creates an observer that adds {@code tags}, which tell several connections apart. */
+  /**
+   * Creates an observer that adds {@code tags} to each observation, for example to distinguish
+   * several connections.
+   */
   public EtcdObservations(ObservationRegistry registry, Iterable<KeyValue> tags) {
     this.registry = Objects.requireNonNull(registry, "registry");
     this.tags = KeyValues.of(tags);
@@ -50,9 +59,13 @@ public final class EtcdObservations implements CallObserver {
     return new MicrometerCall(registry, observation, registry.getCurrentObservation());
   }
 
-  /** The context has its tags from the start, so that predicates can choose by them. */
+  /**
+   * Creates the context with its tags already set, so that observation predicates can filter by
+   * those tags.
+   */
   private Observation.Context newContext(CallStart call) {
-    // A sender gets a client span. No headers are sent, because calls may share a request.
+    // A SenderContext produces a client span. It propagates no trace headers, because several calls
+    // may be batched into one request.
     SenderContext<CallStart> context =
         new SenderContext<>((carrier, name, value) -> {}, Kind.CLIENT);
     context.setCarrier(call);

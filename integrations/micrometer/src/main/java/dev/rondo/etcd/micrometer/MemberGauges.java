@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps a gauge for each verdict about each member, and removes those of members that have gone.
+ * Maintains the {@code etcd.client.members} gauges: one for each combination of a member and a
+ * verdict (the client's assessment of the member's health). A member's gauges are removed when the
+ * connection no longer lists that member.
  */
 final class MemberGauges {
   private static final Set<MemberVerdict> VERDICTS =

@@ -9,16 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Passes what happens to one call on to its observation. */
+/** Records the attempts and the outcome of one call in the call's Micrometer observation. */
 final class MicrometerCall implements CallObservation {
-  /** A call may fail hundreds of times during an outage. */
+  /**
+   * Limits how many failed attempts an observation lists, because a call may have hundreds of them
+   * during an outage.
+   */
   private static final int MAX_LISTED_FAILURES = 8;
 
   private final ObservationRegistry registry;
   private final Observation observation;
   private final @Nullable Observation parent;
 
-  // The client reports attempts and the end one at a time.
+  // These fields need no lock, because the client never calls onAttempt and onEnd concurrently.
   private final List<String> failures = new ArrayList<>();
   private @Nullable AttemptEnd lastAttempt;
   private int attempts;
@@ -66,7 +69,10 @@ final class MicrometerCall implements CallObservation {
         : () -> parent.scoped(task);
   }
 
-  /** Stands in for the caller's exception, and says no more than the status. */
+  /**
+   * A substitute for the caller's exception, whose message may contain a key. This exception
+   * contains only the status.
+   */
   private static final class EtcdCallFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

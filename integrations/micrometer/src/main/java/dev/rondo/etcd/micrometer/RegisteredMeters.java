@@ -15,7 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Registers meters with the common prefix and tags, and remembers them for their removal. */
+/**
+ * Registers meters with the common name prefix and tags, and tracks them so that they can be
+ * removed later.
+ */
 final class RegisteredMeters {
   private static final String PREFIX = "etcd.client.";
 
@@ -57,7 +60,7 @@ final class RegisteredMeters {
             .register(registry));
   }
 
-  /** Registers a gauge for a time; its value is not a number while there is none. */
+  /** Registers a gauge for a duration. Its value is NaN while {@code time} returns empty. */
   void timeGauge(String name, String description, Supplier<Optional<Duration>> time) {
     Supplier<Number> millis =
         () -> time.get().map(known -> (double) known.toMillis()).orElse(Double.NaN);
@@ -70,7 +73,7 @@ final class RegisteredMeters {
 
   private <M extends Meter> M add(M meter) {
     meters.add(meter);
-    if (isClosed) { // a call has outlasted the close
+    if (isClosed) { // A call that was still in flight has registered this meter after close().
       remove(meter);
     }
     return meter;

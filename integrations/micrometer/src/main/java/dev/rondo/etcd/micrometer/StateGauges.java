@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Registers the gauges for what a connection holds: endpoints, alarms, leases, watches and caches.
+ * Registers the gauges for a connection's current state: its endpoints, etcd's alarms, the client
+ * certificate, and its leases, watches and caches.
  */
 final class StateGauges {
   private final RegisteredMeters meters;

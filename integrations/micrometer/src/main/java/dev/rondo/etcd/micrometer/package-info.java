@@ -1,7 +1,7 @@
 /**
- * Metrics and traces with Micrometer. {@link dev.rondo.etcd.micrometer.EtcdObservations} makes a
- * timer and a span of each call. {@link dev.rondo.etcd.micrometer.EtcdMetrics} has the meters for
- * endpoints, retries, leases, watches and caches.
+ * Metrics and tracing with Micrometer. {@link dev.rondo.etcd.micrometer.EtcdObservations} times
+ * each call and creates a span for it. {@link dev.rondo.etcd.micrometer.EtcdMetrics} registers the
+ * meters for endpoints, retries, leases, watches and caches.
  */
 @NullMarked
 package dev.rondo.etcd.micrometer;

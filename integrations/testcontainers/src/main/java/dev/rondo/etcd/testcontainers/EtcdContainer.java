@@ -17,7 +17,8 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Real etcd in a container: a single member, or one member of an {@link EtcdContainerCluster}.
+ * A Testcontainers container that runs a real etcd server, either on its own or as one member of an
+ * {@link EtcdContainerCluster}. Not thread-safe.
  *
  * <pre>{@code
  * try (EtcdContainer server = new EtcdContainer("gcr.io/etcd-development/etcd:v3.5.21")) {
@@ -28,9 +29,9 @@ import org.testcontainers.utility.DockerImageName;
  * }
  * }</pre>
  *
- * <p>The member keeps its endpoint and its data through {@link #kill}, {@link #terminate} and
- * {@link #restart}. {@link #stop} and {@link #close} remove the container with its data, as they do
- * for all of Testcontainers' containers. Use a container from one thread at a time.
+ * <p>The member keeps its endpoint and its data across {@link #kill}, {@link #terminate} and {@link
+ * #restart}. As with any Testcontainers container, {@link #stop} and {@link #close} remove the
+ * container and its data.
  */
 public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   /** The port on which etcd listens for clients inside the container. */
@@ -47,25 +48,26 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   private final IntSupplier hostPorts;
   private final List<String> extraFlags = new ArrayList<>();
   private final HealthWait healthWait = new HealthWait();
-  private @Nullable String outputOfFailedStart; // not null only while start() runs
+  private @Nullable String outputOfFailedStart; // null except while start() is running
 
   /**
-   * Describes a single member. Nothing runs until {@link #start}.
+   * Creates a container for a single-member cluster. Nothing runs until you call {@link #start}.
    *
-   * @param image has etcd 3.4 or newer as {@code /usr/local/bin/etcd}, like the official images
+   * @param image an image that contains etcd 3.4 or newer at {@code /usr/local/bin/etcd}, as the
+   *     official images do
    */
   public EtcdContainer(String image) {
     this(DockerImageName.parse(Objects.requireNonNull(image, "image")));
   }
 
-  /** Describes a single member; see {@link #EtcdContainer(String)}. */
+  /** Creates a container for a single-member cluster; see {@link #EtcdContainer(String)}. */
   public EtcdContainer(DockerImageName image) {
     this(image, "etcd", List.of("etcd"), HostPorts::choose);
   }
 
   /**
-   * Describes one of the members {@code allNames}. If there are several, their names must be their
-   * host names in a common network.
+   * Creates the container for one member of the cluster whose members are {@code allNames}. If
+   * there are several members, their names must also be their host names in a shared network.
    */
   EtcdContainer(DockerImageName image, String name, List<String> allNames, IntSupplier hostPorts) {
     super(Objects.requireNonNull(image, "image"));
@@ -79,9 +81,10 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   /**
    * Adds flags to etcd's command line, such as {@code --max-txn-ops=1000}.
    *
-   * @throws IllegalArgumentException if a flag has neither the form {@code --name} nor {@code
-   *     --name=value}, or is about the member's name, URLs, data directory or TLS
-   * @throws IllegalStateException if the container was started
+   * @throws IllegalArgumentException if a flag does not have the form {@code --name} or {@code
+   *     --name=value}, or if it sets the member's name, URLs, data directory, configuration file or
+   *     TLS options
+   * @throws IllegalStateException if the container has already been started
    */
   public EtcdContainer withFlags(String... flags) {
     if (getContainerId() != null) {
@@ -93,8 +96,8 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * Refuses reuse. Each start maps another port, so no later run would find the container, and none
-   * would remove it.
+   * Rejects Testcontainers' reuse feature. Each start maps a different host port, so a later test
+   * run would never find the container, and nothing would remove it.
    *
    * @throws UnsupportedOperationException if {@code reusable} is true
    */
@@ -108,10 +111,11 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * Starts etcd and waits until it is healthy, for 60 seconds or the time of {@link
-   * #withStartupTimeout}. A member of a cluster leaves that wait to its cluster.
+   * Starts etcd, and waits until it is healthy. The wait is limited to 60 s, unless you change that
+   * with {@link #withStartupTimeout}. For a member of a cluster with several members, this method
+   * does not wait; {@link EtcdContainerCluster#start} does.
    *
-   * @throws ContainerLaunchException if etcd does not start; the message has what it has printed
+   * @throws ContainerLaunchException if etcd does not start. The message includes etcd's output.
    */
   @Override
   public void start() {
@@ -121,7 +125,8 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
         super.start();
         return;
       } catch (ContainerLaunchException e) {
-        // The engine reports a port that is taken with this type, among other failures.
+        // The container engine reports a port conflict with this exception type, but also uses it
+        // for other failures.
         boolean mayBeThePort = causes(e).anyMatch(InternalServerErrorException.class::isInstance);
         if (!mayBeThePort || attempt == PORT_ATTEMPTS) {
           throw explained(e);
@@ -175,7 +180,10 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     return allNames.size() == 1;
   }
 
-  /** Saves the output, because Testcontainers removes a container that has failed to start. */
+  /**
+   * Saves etcd's output for the error message, before Testcontainers removes a container that has
+   * failed to start.
+   */
   @Override
   protected void containerIsStopping(InspectContainerResponse containerInfo) {
     if (outputOfFailedStart != null) {
@@ -183,7 +191,10 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     }
   }
 
-  /** Returns the name of the member, which in a cluster is also its host name in the network. */
+  /**
+   * Returns the member's name. In a cluster, this is also the member's host name in the cluster's
+   * network.
+   */
   public String name() {
     return name;
   }
@@ -205,7 +216,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     return "http://" + (needsBrackets ? "[" + host + "]" : host) + ":" + port;
   }
 
-  /** Ends etcd at once, as a crash does. Does nothing if it is not running. */
+  /** Kills etcd immediately, which simulates a crash. Does nothing if etcd is not running. */
   public void kill() {
     requireStarted("kill");
     if (isRunning()) {
@@ -215,8 +226,8 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * Lets etcd shut down in order, and waits until it has. A leader hands over its leadership first.
-   * Does nothing if etcd is not running.
+   * Shuts etcd down gracefully, and waits until it has exited. If the member is the leader, it
+   * first transfers its leadership. Does nothing if etcd is not running.
    */
   public void terminate() {
     requireStarted("terminate");
@@ -227,9 +238,12 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * Starts etcd again with its data and its endpoint, after a {@link #terminate} if it still runs.
-   * Does not wait until it is healthy, which may depend on other members; see {@link
-   * #awaitHealthy}. Log consumers get nothing after a restart, but {@link #getLogs()} has all.
+   * Starts etcd again, with the same data and endpoint. If etcd is still running, this method first
+   * calls {@link #terminate}.
+   *
+   * <p>This method does not wait until the member is healthy, because that may depend on other
+   * members. Call {@link #awaitHealthy} to wait. After a restart, log consumers receive no further
+   * output, but {@link #getLogs()} returns all of it.
    */
   public void restart() {
     requireStarted("restart");
@@ -238,7 +252,8 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * Freezes etcd: its connections stay open, but it does not respond. Does nothing if it is paused.
+   * Freezes the etcd process, so that its TCP connections stay open but it does not respond. Does
+   * nothing if etcd is already paused.
    *
    * @throws IllegalStateException if etcd is not running
    */
@@ -252,7 +267,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     }
   }
 
-  /** Lets a paused etcd go on. Does nothing if it is not paused. */
+  /** Unfreezes the etcd process after {@link #pause}. Does nothing if etcd is not paused. */
   public void resume() {
     requireStarted("resume");
     if (isPaused()) {
@@ -261,10 +276,10 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * Waits until the member has a leader, serves reads and has no alarm, for as long as {@link
-   * #start} does.
+   * Waits until the member has a leader, serves reads and has no alarm. The wait has the same
+   * timeout as {@link #start}.
    *
-   * @throws IllegalStateException if that takes longer, or if etcd is paused or not running
+   * @throws IllegalStateException if the timeout passes, or if etcd is paused or not running
    */
   public void awaitHealthy() {
     requireStarted("awaitHealthy");
@@ -274,7 +289,10 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     }
   }
 
-  /** Returns whether the member is healthy, and throws if waiting cannot make it so. */
+  /**
+   * Returns whether the member is healthy. Throws if the member is stopped or paused, because
+   * waiting would not help.
+   */
   private boolean checkHealth() {
     if (!isRunning()) {
       throw new IllegalStateException(name + " is not running" + output());
@@ -285,7 +303,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     return StatusPages.isHealthy(endpoint());
   }
 
-  /** Returns whether etcd runs and is not paused. */
+  /** Returns whether etcd is running and not paused. */
   boolean isActive() {
     return isRunning() && !isPaused();
   }
@@ -314,7 +332,11 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     }
   }
 
-  /** Returns the end of a message. etcd reports a wrong flag first, and other failures last. */
+  /**
+   * Returns etcd's output as a suffix for an error message. Long output is cut down to its first
+   * and last lines, because etcd reports an invalid flag at the start, and other failures at the
+   * end.
+   */
   private String output() {
     List<String> lines =
         new ArrayList<>(getLogs().lines().filter(line -> !line.isBlank()).toList());
@@ -326,7 +348,8 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   }
 
   /**
-   * A member of a cluster cannot become healthy before others have started, so it does not wait.
+   * Waits until a single member is healthy. It does not wait for a member of a larger cluster,
+   * which cannot become healthy until other members have started.
    */
   private final class HealthWait extends AbstractWaitStrategy {
     @Override
@@ -341,7 +364,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     }
   }
 
-  /** etcd runs, but has not become healthy in time. */
+  /** Indicates that etcd is running, but has not become healthy within the timeout. */
   private static final class NotHealthyException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,8 @@ import org.testcontainers.lifecycle.Startable;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A cluster of real etcd, with a container for each member in a network of their own.
+ * A cluster of real etcd servers for tests. Each member runs in its own container, and the
+ * containers share a dedicated network. Not thread-safe.
  *
  * <pre>{@code
  * try (var cluster = new EtcdContainerCluster("gcr.io/etcd-development/etcd:v3.5.21", 3)) {
@@ -23,7 +24,7 @@ import org.testcontainers.utility.DockerImageName;
  * }
  * }</pre>
  *
- * <p>It may be a {@code @Container} field of a JUnit test. Use it from one thread at a time.
+ * <p>You can also use a cluster as a {@code @Container} field in a JUnit test.
  */
 public final class EtcdContainerCluster implements Startable {
   private final Network network;
@@ -31,16 +32,18 @@ public final class EtcdContainerCluster implements Startable {
   private boolean isStarted;
 
   /**
-   * Describes a cluster. Nothing runs until {@link #start}.
+   * Creates a cluster. Nothing runs until you call {@link #start}.
    *
-   * @param image has etcd 3.4 or newer as {@code /usr/local/bin/etcd}, like the official images
-   * @param members at least 1; it takes 3 to outlast the loss of one
+   * @param image an image that contains etcd 3.4 or newer at {@code /usr/local/bin/etcd}, as the
+   *     official images do
+   * @param members the number of members, at least 1. A cluster needs 3 members to survive the loss
+   *     of one.
    */
   public EtcdContainerCluster(String image, int members) {
     this(DockerImageName.parse(Objects.requireNonNull(image, "image")), members);
   }
 
-  /** Describes a cluster; see {@link #EtcdContainerCluster(String, int)}. */
+  /** Creates a cluster; see {@link #EtcdContainerCluster(String, int)}. */
   public EtcdContainerCluster(DockerImageName image, int members) {
     if (members < 1) {
       throw new IllegalArgumentException("members must be at least 1, but was " + members);
@@ -60,7 +63,10 @@ public final class EtcdContainerCluster implements Startable {
     return this;
   }
 
-  /** Sets how long to wait for a member to be healthy, and for a leader; 60 seconds by default. */
+  /**
+   * Sets how long to wait for each member to become healthy, and how long {@link #awaitLeader}
+   * waits. The default is 60 s.
+   */
   public EtcdContainerCluster withStartupTimeout(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
     members.forEach(member -> member.withStartupTimeout(timeout));
@@ -68,8 +74,8 @@ public final class EtcdContainerCluster implements Startable {
   }
 
   /**
-   * Starts all members and waits until they are healthy. If that fails, it removes them again. Does
-   * nothing if the cluster was started.
+   * Starts all members, and waits until they are healthy. If that fails, this method removes the
+   * containers again. Does nothing if the cluster has already been started.
    */
   @Override
   public void start() {
@@ -97,15 +103,18 @@ public final class EtcdContainerCluster implements Startable {
     return members.stream().map(EtcdContainer::endpoint).toList();
   }
 
-  /** Returns all members. Before {@link #start}, each can be given settings of its own. */
+  /**
+   * Returns the containers of all members. Before {@link #start}, you can configure each container
+   * individually.
+   */
   public List<EtcdContainer> members() {
     return members;
   }
 
   /**
-   * Returns the member with the name {@code etcd-<index>}.
+   * Returns the member named {@code etcd-<index>}.
    *
-   * @param index counted from 0
+   * @param index the member's zero-based index
    */
   public EtcdContainer member(int index) {
     if (index < 0 || index >= members.size()) {
@@ -115,7 +124,10 @@ public final class EtcdContainerCluster implements Startable {
     return members.get(index);
   }
 
-  /** Returns the network, in which other containers reach {@code http://etcd-0:2379} and so on. */
+  /**
+   * Returns the cluster's network. Other containers in this network reach the members at {@code
+   * http://etcd-0:2379}, {@code http://etcd-1:2379} and so on.
+   */
   public Network network() {
     return network;
   }
@@ -123,10 +135,12 @@ public final class EtcdContainerCluster implements Startable {
   /**
    * Waits until all members are {@linkplain EtcdContainer#awaitHealthy healthy}.
    *
-   * @throws IllegalStateException if that takes too long, or if a member is paused or not running
+   * @throws IllegalStateException if the {@linkplain #withStartupTimeout startup timeout} passes,
+   *     or if a member is paused or not running
    */
   public void awaitHealthy() {
-    // The others might wait in vain for a member that is down, so that one is reported first.
+    // Report a stopped or paused member first. Otherwise, the wait for the other members might time
+    // out because of that member.
     for (EtcdContainer member : members) {
       if (!member.isActive()) {
         member.awaitHealthy();
@@ -136,9 +150,10 @@ public final class EtcdContainerCluster implements Startable {
   }
 
   /**
-   * Waits until a member that runs and is not paused leads the cluster, and returns it.
+   * Waits until the cluster has a leader that is running and not paused, and returns that member.
    *
-   * @throws IllegalStateException if that takes too long, or if no majority of the members runs
+   * @throws IllegalStateException if the {@linkplain #withStartupTimeout startup timeout} passes,
+   *     or if the members that are running and not paused are not a majority
    */
   public EtcdContainer awaitLeader() {
     Duration timeout = member(0).timeout();
@@ -156,7 +171,8 @@ public final class EtcdContainerCluster implements Startable {
           "the cluster cannot elect a leader, because only %s of %s members are running and not paused"
               .formatted(active.size(), members.size()));
     }
-    // A former leader that was paused learns of its successor when it checks its health.
+    // A former leader that was paused may still believe that it leads. The health check makes it
+    // learn of its successor, so ask it again afterwards.
     return active.stream()
         .filter(member -> StatusPages.isLeader(member.endpoint()))
         .filter(member -> StatusPages.isHealthy(member.endpoint()))

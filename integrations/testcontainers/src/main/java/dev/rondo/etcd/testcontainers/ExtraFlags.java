@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks the flags that a test adds to those of a container. */
+/** Validates the extra etcd flags that a test passes to a container. */
 final class ExtraFlags {
   private static final Pattern FLAG = Pattern.compile("(?s)--([a-zA-Z][\\w-]*)(=.*)?");
   private static final Set<String> SET_BY_THE_CONTAINER =
@@ -18,13 +18,19 @@ final class ExtraFlags {
           "initial-advertise-peer-urls",
           "initial-cluster");
 
-  /** etcd ignores these, or refuses to start, if it listens for plain HTTP. */
+  /**
+   * The TLS flags. The container listens for plain HTTP, so etcd would ignore these flags or refuse
+   * to start.
+   */
   private static final Set<String> TLS =
       Set.of("cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls");
 
   private ExtraFlags() {}
 
-  /** Refuses a flag that is malformed or would make the member unreachable. */
+  /**
+   * Throws an {@link IllegalArgumentException} if a flag is malformed or would make the member
+   * unreachable.
+   */
   static void check(String flag) {
     Matcher parts = FLAG.matcher(Objects.requireNonNull(flag, "flag"));
     if (!parts.matches()) {

@@ -5,18 +5,22 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Chooses the ports to which containers are mapped. A port that the engine chooses would change
- * with each restart of its container.
+ * Chooses fixed host ports for the containers. If the container engine chose the port, the port
+ * would change each time that the container restarts.
  */
 final class HostPorts {
-  // Below the ephemeral ports, so that no outgoing connection takes one while its member is down.
+  // The range lies below the ephemeral ports, so that an outgoing connection cannot take a member's
+  // port while that member is down.
   private static final int FIRST = 10_000;
-  private static final int END = 30_000; // where the node ports of Kubernetes begin
+  private static final int END = 30_000; // the start of Kubernetes' NodePort range
   private static final int TRIES = 100;
 
   private HostPorts() {}
 
-  /** Returns a port that is free on this machine. It may be taken on that of a remote engine. */
+  /**
+   * Returns a port that is free on this machine. If the container engine runs on another machine,
+   * the port may be in use there.
+   */
   static int choose() {
     return ThreadLocalRandom.current()
         .ints(TRIES, FIRST, END)

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Asks a member about itself by HTTP, which needs no client and no shell in the image. */
+/**
+ * Reads a member's {@code /health} and {@code /metrics} pages over HTTP. This needs neither an etcd
+ * client nor a shell in the container image.
+ */
 final class StatusPages {
   private static final int TIMEOUT_MILLIS = 2000;
   private static final int PAUSE_MILLIS = 50;
@@ -23,12 +26,15 @@ final class StatusPages {
     return read(endpoint + "/health").contains("\"health\":\"true\"");
   }
 
-  /** Returns whether the member takes itself for the leader. */
+  /** Returns whether the member believes that it is the leader. */
   static boolean isLeader(String endpoint) {
     return read(endpoint + "/metrics").lines().anyMatch("etcd_server_is_leader 1"::equals);
   }
 
-  /** Repeats {@code question} until it has an answer; empty if there is none in time. */
+  /**
+   * Calls {@code question} repeatedly until it returns a value. Returns empty if the timeout passes
+   * first.
+   */
   static <T> Optional<T> poll(Duration timeout, Supplier<Optional<T>> question) {
     long start = System.nanoTime();
     Optional<T> answer = question.get();
@@ -44,7 +50,10 @@ final class StatusPages {
     return answer;
   }
 
-  /** Returns an empty text if the member does not respond, or responds with an error. */
+  /**
+   * Returns the body of a page, or an empty string if the member does not respond or responds with
+   * an error.
+   */
   private static String read(String url) {
     try {
       var connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);

@@ -1,8 +1,8 @@
 /**
- * Real etcd in containers, for the tests of applications. {@link
- * dev.rondo.etcd.testcontainers.EtcdContainer} is one member, and {@link
- * dev.rondo.etcd.testcontainers.EtcdContainerCluster} is a cluster of several. They work with any
- * client of etcd.
+ * Runs real etcd servers with Testcontainers, for application tests. {@link
+ * dev.rondo.etcd.testcontainers.EtcdContainer} runs one member, and {@link
+ * dev.rondo.etcd.testcontainers.EtcdContainerCluster} runs a cluster of several members. Both work
+ * with any etcd client.
  */
 @NullMarked
 package dev.rondo.etcd.testcontainers;
