@@ -132,12 +132,12 @@ public final class ConnectionBuilder<T> {
   public ConnectionBuilder<T> dnsServers(InetSocketAddress... servers) {
     requireNonNull(servers, "servers");
     if (servers.length == 0) {
-      throw new IllegalArgumentException("dnsServers must name at least one server, was empty");
+      throw new IllegalArgumentException("dnsServers must contain at least one server");
     }
     for (InetSocketAddress server : servers) {
       if (server.isUnresolved()) {
         throw new IllegalArgumentException(
-            "dnsServers must be given by address, was given " + server);
+            "a server in dnsServers must have an IP address, but was " + server);
       }
     }
     dnsServers = List.of(servers);
@@ -289,10 +289,11 @@ public final class ConnectionBuilder<T> {
   private ConnectionBuilder<T> credentials(UserCredentials given) {
     if (userCredentials != null && !userCredentials.name().equals(given.name())) {
       throw new IllegalStateException(
-          "a connection has either a user with a password or a token, was given both "
+          "a user and a token cannot be combined, but the builder was given both "
               + userCredentials.builderMethod()
               + " and "
-              + given.builderMethod());
+              + given.builderMethod()
+              + "; remove one of them");
     }
     userCredentials = given;
     return this;
@@ -331,7 +332,7 @@ public final class ConnectionBuilder<T> {
     String text = Required.text("slotPrefix", prefix);
     if (text.length() < 2 || !text.endsWith("/")) {
       throw new IllegalArgumentException(
-          "slotPrefix must be a name followed by a slash, was \"" + text + '"');
+          "slotPrefix must be a name followed by a slash, but was \"" + text + '"');
     }
     writes = new WriteSettings(KeyRange.prefix(text), writes.maxTxnOps());
     return this;
@@ -512,7 +513,8 @@ public final class ConnectionBuilder<T> {
 
   private static void requireAtLeast(String name, int least, int value) {
     if (value < least) {
-      throw new IllegalArgumentException(name + " must be at least " + least + ", was " + value);
+      throw new IllegalArgumentException(
+          name + " must be at least " + least + ", but was " + value);
     }
   }
 
@@ -600,16 +602,18 @@ public final class ConnectionBuilder<T> {
     if (discovery != null) {
       if (!endpoints.isEmpty()) {
         throw new IllegalStateException(
-            "endpoints are either given or found by DNS, was given "
+            "endpoints(...) and discover(...) cannot be combined, but the builder was given both "
                 + endpoints
                 + " and "
-                + discovery);
+                + discovery
+                + "; remove one of them");
       }
       ConnectionFactory.checkTls(tls, discovery.scheme(), discovery);
       return discovery.scheme();
     }
     if (endpoints.isEmpty()) {
-      throw new IllegalStateException("a connection needs at least one endpoint, was given none");
+      throw new IllegalStateException(
+          "a connection needs at least one endpoint, but none was configured");
     }
     return endpoints.get(0).scheme();
   }

@@ -89,7 +89,8 @@ final class ConnectionCredentials {
   }
 
   private void reloaded(ConnectionEvent.CredentialsReloaded event) {
-    String trusted = event.trusted() == 0 ? "those of the JDK" : Integer.toString(event.trusted());
+    String trusted =
+        event.trusted() == 0 ? "the JDK's trust store" : Integer.toString(event.trusted());
     ConnectionLog.get()
         .info(
             "the TLS files were reloaded; trusted certificates: {}{}",

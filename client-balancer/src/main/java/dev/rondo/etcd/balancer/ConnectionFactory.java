@@ -53,14 +53,14 @@ final class ConnectionFactory {
   static void checkTls(@Nullable Tls tls, Endpoint.Scheme scheme, Object given) {
     if (tls != null && !scheme.isSecure()) {
       throw new IllegalStateException(
-          "tls settings need endpoints with https or unixs, was given " + given);
+          "TLS settings need https or unixs endpoints, but the builder was given " + given);
     }
   }
 
   private static void checkTcp(String name, @Nullable Object setting, Endpoint endpoint) {
     if (setting != null && endpoint.scheme().isSocketFile()) {
       throw new IllegalStateException(
-          name + " needs endpoints with http or https, was given " + endpoint);
+          name + " needs http or https endpoints, but the builder was given " + endpoint);
     }
   }
 

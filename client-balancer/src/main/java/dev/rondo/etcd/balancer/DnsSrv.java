@@ -124,7 +124,7 @@ public final class DnsSrv {
       String name = Required.text("domain", domain).replaceFirst("\\.$", "");
       if (name.length() > LONGEST_NAME || !DOMAIN.matcher(name).matches()) {
         throw new IllegalArgumentException(
-            "domain must be a name such as example.com, was " + UrlText.quoted(domain));
+            "domain must be a name such as example.com, but was " + UrlText.quoted(domain));
       }
       this.domain = name;
       this.isWholeName = isWholeName;
@@ -139,12 +139,15 @@ public final class DnsSrv {
      */
     public Builder serviceName(String serviceName) {
       if (isWholeName) {
-        throw new IllegalStateException("serviceName cannot change the whole name " + domain);
+        throw new IllegalStateException(
+            "serviceName cannot be combined with builderForName, which already sets the full record"
+                + " name "
+                + domain);
       }
       String name = Required.text("serviceName", serviceName);
       if (!SERVICE_NAME.matcher(name).matches()) {
         throw new IllegalArgumentException(
-            "serviceName must be 1 to 40 letters, digits and hyphens, was "
+            "serviceName must be 1 to 40 letters, digits and hyphens, but was "
                 + UrlText.quoted(serviceName));
       }
       this.serviceName = name;

@@ -36,7 +36,7 @@ record Endpoints(List<Endpoint> list, boolean hasScheme) {
       urls.addAll(EndpointText.split(Required.value("endpoints", text)));
     }
     if (urls.isEmpty()) {
-      throw new IllegalArgumentException("endpoints must name at least one endpoint, was empty");
+      throw new IllegalArgumentException("endpoints must contain at least one endpoint");
     }
     Optional<Endpoint> firstUrl =
         urls.stream().filter(URL.asPredicate()).findFirst().map(Endpoint::parse);
@@ -46,11 +46,11 @@ record Endpoints(List<Endpoint> list, boolean hasScheme) {
       Endpoint endpoint = Endpoint.parse(withScheme(url, scheme));
       if (parsed.contains(endpoint)) {
         throw new IllegalArgumentException(
-            "endpoints must name each endpoint once, was given " + endpoint + " twice");
+            "endpoints must not contain duplicates, but " + endpoint + " is listed twice");
       }
       if (!parsed.isEmpty() && parsed.get(0).scheme() != endpoint.scheme()) {
         throw new IllegalArgumentException(
-            "endpoints must all have the same scheme, was given "
+            "endpoints must all have the same scheme, but the list contains "
                 + parsed.get(0)
                 + " and "
                 + endpoint);
@@ -80,7 +80,7 @@ record Endpoints(List<Endpoint> list, boolean hasScheme) {
     if (!ADDRESS.matcher(url).matches()) {
       throw new IllegalArgumentException(
           "endpoint must be host:port, [IPv6 address]:port or a URL such as https://10.0.0.1:2379,"
-              + " was \""
+              + " but was \""
               + url
               + '"');
     }
@@ -99,9 +99,10 @@ record Endpoints(List<Endpoint> list, boolean hasScheme) {
       if (endpoint.scheme() == Endpoint.Scheme.UNIXS
           && BRACKET.matcher(endpoint.authority()).find()) {
         throw new IllegalArgumentException(
-            "endpoint must have a file name without brackets, unless the tls settings have a"
-                + " serverName, was "
-                + endpoint);
+            "TLS cannot use the socket file name of "
+                + endpoint
+                + " as the server name, because it contains brackets; rename the file, or set"
+                + " Tls.Builder.serverName(...)");
       }
     }
   }

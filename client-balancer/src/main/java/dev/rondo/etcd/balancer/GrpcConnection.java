@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.call.CallContext;
 import dev.rondo.etcd.balancer.call.CallbackExecutors;
 import dev.rondo.etcd.balancer.call.FailsafeRetry;
@@ -262,7 +263,7 @@ final class GrpcConnection
       throw new IllegalArgumentException(
           "endpoints must keep the scheme that the connection was built with, "
               + scheme
-              + ", was given "
+              + ", but the list contains "
               + given.get(0));
     }
     Endpoints.checkNames(given, credentials.tls());
@@ -276,7 +277,7 @@ final class GrpcConnection
     Objects.requireNonNull(tls, "tls");
     if (!scheme.isSecure()) {
       throw new IllegalStateException(
-          "replaceTls needs a connection with https or unixs, was built with " + scheme);
+          "replaceTls needs https or unixs endpoints, but the connection was built with " + scheme);
     }
     Endpoints.checkNames(channel.endpoints(), tls);
     requireOpen("replaceTls");
@@ -301,7 +302,7 @@ final class GrpcConnection
             timeout,
             () -> inFlight.isClosing() || reachability.isConnected() || isIncompatible());
     if (!isInTime || isIncompatible()) {
-      throw calls.unreachable("awaitReady", isInTime ? "" : " within " + timeout);
+      throw calls.unreachable("awaitReady", isInTime ? "" : " within " + DurationText.of(timeout));
     }
     requireOpen("awaitReady");
   }

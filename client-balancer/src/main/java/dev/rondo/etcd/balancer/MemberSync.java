@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class MemberSync {
 
   @Override
   public String toString() {
-    return "MemberSync[interval=" + interval + "]";
+    return "MemberSync[interval=" + DurationText.of(interval) + "]";
   }
 
   /** Builds a {@link MemberSync}. Not safe for use by many threads. */
@@ -71,11 +72,11 @@ public final class MemberSync {
       if (interval.compareTo(MIN_INTERVAL) < 0 || interval.compareTo(MAX_INTERVAL) > 0) {
         throw new IllegalArgumentException(
             "interval must be between "
-                + MIN_INTERVAL
+                + DurationText.of(MIN_INTERVAL)
                 + " and "
-                + MAX_INTERVAL
-                + ", was "
-                + interval);
+                + DurationText.of(MAX_INTERVAL)
+                + ", but was "
+                + DurationText.of(interval));
       }
       this.interval = interval;
       return this;
@@ -100,7 +101,7 @@ public final class MemberSync {
 
     @Override
     public String toString() {
-      return "MemberSync.Builder[interval=" + interval + "]";
+      return "MemberSync.Builder[interval=" + DurationText.of(interval) + "]";
     }
   }
 }

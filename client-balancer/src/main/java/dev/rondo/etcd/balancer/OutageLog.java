@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
@@ -39,7 +40,10 @@ final class OutageLog {
     Duration length = scheduler.since(start).truncatedTo(ChronoUnit.MILLIS);
     if (isOutage && isConnected) {
       isOutage = false;
-      log.info("an endpoint can be reached again after {}: {}", length, reachability.description());
+      log.info(
+          "an endpoint can be reached again after {}: {}",
+          DurationText.rounded(length),
+          reachability.description());
     } else if (!isOutage
         && !isConnected
         && (reachability.isOutage() || length.compareTo(MAX_WAIT) > 0)) {

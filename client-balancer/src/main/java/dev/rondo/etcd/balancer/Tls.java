@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.internal.UrlText;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.credentials.CertificateFile;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.FileBacked;
@@ -166,7 +167,7 @@ public final class Tls {
     public Builder trust(Path... files) {
       requireNonNull(files, "files");
       if (files.length == 0) {
-        throw new IllegalArgumentException("trust must name at least one file, was empty");
+        throw new IllegalArgumentException("trust must be given at least one file");
       }
       List<Path> all = Stream.of(files).map(file -> Required.file("trust", file)).toList();
       return trustOnly(FileBacked.read(all, contents -> CertificateFile.readAll(all, contents)));
@@ -176,7 +177,7 @@ public final class Tls {
       if (trusted != null && !next.files().containsAll(trusted.files())) {
         ConnectionLog.get()
             .warn(
-                "{} is trusted instead of {}: to trust both, name all files in one call of trust",
+                "{} is trusted instead of {}: to trust both, pass all files to a single trust(...) call",
                 next.files(),
                 trusted.files());
       }
@@ -287,7 +288,7 @@ public final class Tls {
       String host = Required.text("serverName", name);
       if (!HOST_NAME.matcher(host).matches() && !isIpV6Address(host)) {
         throw new IllegalArgumentException(
-            "serverName must be a host name or an IP address without a port, was "
+            "serverName must be a host name or an IP address without a port, but was "
                 + UrlText.quoted(name));
       }
       serverName = host;
@@ -304,9 +305,9 @@ public final class Tls {
       if (!interval.isZero() && interval.compareTo(SHORTEST_RELOAD) < 0) {
         throw new IllegalArgumentException(
             "reloadEvery must be at least "
-                + SHORTEST_RELOAD
-                + ", or zero for never, was "
-                + interval);
+                + DurationText.of(SHORTEST_RELOAD)
+                + ", or zero to disable reloading, but was "
+                + DurationText.of(interval));
       }
       reloadEvery = interval;
       return this;
@@ -321,11 +322,13 @@ public final class Tls {
     public Tls build() {
       if (nettyContext != null && (context != null || trusted != null || identity != null)) {
         throw new IllegalStateException(
-            "nettyContext has trust and identity of its own, so no others must be given beside it");
+            "nettyContext cannot be combined with sslContext, trust, trustStore, identity or"
+                + " keyStore; configure the certificates in the Netty context instead");
       }
       if (context != null && (trusted != null || identity != null)) {
         throw new IllegalStateException(
-            "sslContext has trust and identity of its own, so neither must be given beside it");
+            "sslContext cannot be combined with trust, trustStore, identity or keyStore;"
+                + " configure the certificates in the SSLContext instead");
       }
       return new Tls(this);
     }
@@ -333,7 +336,7 @@ public final class Tls {
     @Override
     public String toString() {
       return "Tls.Builder[hasIdentity=%s, serverName=%s, reloadEvery=%s]"
-          .formatted(identity != null, serverName, reloadEvery);
+          .formatted(identity != null, serverName, DurationText.of(reloadEvery));
     }
   }
 }

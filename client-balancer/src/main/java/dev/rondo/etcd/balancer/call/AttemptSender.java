@@ -375,7 +375,7 @@ final class AttemptSender<Q, R> {
         callback.ended(null, counted(AttemptFailure.of(status, attempt, request), attempt));
       } else if (response == null) {
         Status empty =
-            Status.INTERNAL.withDescription("the server ended the call without an answer");
+            Status.INTERNAL.withDescription("the server ended the call without a response");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
         attempt.respondedBy(rpc.header().apply(response));

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
@@ -56,7 +57,8 @@ final class AuthenticatedSender<R> {
                     null,
                     failure instanceof AttemptFailure late
                         ? late
-                        : AttemptFailure.ofLogin(failure, "given up before the login"));
+                        : AttemptFailure.ofLogin(
+                            failure, "the call was cancelled while it waited for the login"));
               }
             });
     if (sender.isGivenUp()) {
@@ -103,7 +105,7 @@ final class AuthenticatedSender<R> {
     if (login != null) {
       return login;
     }
-    String late = "not logged in within " + calls.settings().callersTimeout();
+    String late = "not logged in within " + DurationText.of(calls.settings().callersTimeout());
     AttemptFailure before = sender.failures().last();
     return renewals.wasNewTokenRefused()
             && before != null

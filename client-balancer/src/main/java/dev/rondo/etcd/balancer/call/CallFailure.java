@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
@@ -12,7 +13,6 @@ import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.transport.Pin;
-import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ record CallFailure(
     if (failures.outcome() != WriteOutcome.UNKNOWN) {
       return refusal;
     }
-    return FailureCodes.withUnknownOutcome(refusal, operation, "was refused, but ");
+    return FailureCodes.withUnknownOutcome(refusal, operation, "was rejected, but ");
   }
 
   /** Attaches the failures of earlier attempts, except the one that {@code exception} describes. */
@@ -86,23 +86,30 @@ record CallFailure(
 
   /** The deadline expired during the last attempt. */
   private EtcdException timedOut(AttemptFailure ended) {
-    String timeout = " within " + calls.settings().callersTimeout();
+    String within = " within " + timeoutText();
     if (ended.isQueued()) {
-      return exception(ended, ended.code(), ended.detail() + timeout);
+      String advice =
+          ". Raise etcd's --max-concurrent-streams or the proxy's limit, or use several clients";
+      return exception(ended, ended.code(), ended.detail() + within + advice);
     }
     if (ended.member() == null) {
       if (!calls.context().reachability().isConnected()) {
-        return hasLostChannel() ? timedOutAfterFailure() : unreachable(timeout);
+        return hasLostChannel() ? timedOutAfterFailure() : unreachable(within);
       }
       Pin pin = calls.pinned();
       if (pin != null && pin.endpoint() == null) {
-        return memberNotReached(MemberId.of(pin.memberId()), timeout);
+        return memberNotReached(MemberId.of(pin.memberId()), within);
       }
       return failures.retried().isEmpty() ? notSent() : timedOutAfterFailure();
     }
     return failures.tookMostTime() && failures.outcome() != WriteOutcome.UNKNOWN
         ? timedOutAfterFailure()
-        : exception(ended, ended.code(), calls.withReason("no response" + timeout, null));
+        : exception(
+            ended, ended.code(), calls.withReason("timed out after " + timeoutText(), null));
+  }
+
+  private String timeoutText() {
+    return DurationText.of(calls.settings().callersTimeout());
   }
 
   /** The close may catch a retry before it has an endpoint. Then an earlier one is named. */
@@ -130,27 +137,28 @@ record CallFailure(
   /** Earlier attempts failed, which says more than the timeout of the last one. */
   private EtcdException timedOutAfterFailure() {
     AttemptFailure before = lastRetried();
-    String detail = before.detail() + ", given up after " + calls.settings().callersTimeout();
+    String detail = before.detail() + "; gave up retrying after " + timeoutText();
     return exception(before, before.code(), detail);
   }
 
   private EtcdException memberNotReached(MemberId member, String within) {
     String detail =
-        "no connection led to member "
+        "could not reach member "
             + member
             + within
-            + ". It is down, or no endpoint leads to it, or one that does balances requests";
+            + ". Check that the member is running, and that an endpoint leads to it without an L7"
+            + " (gRPC) load balancer in between";
     return exception(failures.last(), Code.UNAVAILABLE, detail, null);
   }
 
   /** Endpoints are connected, but too late, or the policy has waited for a leader. */
   private EtcdException notSent() {
-    Duration timeout = calls.settings().callersTimeout();
+    String timeout = timeoutText();
     if (!calls.context().channel().awaitsLeader()) {
       String detail = calls.withReason("the request could not be sent within " + timeout, null);
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
     }
-    String detail = "no member named a leader within " + timeout;
+    String detail = "no member reported a leader within " + timeout;
     return exception(failures.last(), Code.NO_LEADER, Advice.addTo(detail, Code.NO_LEADER), null);
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -161,7 +162,7 @@ public record GrpcCalls(
     List<Endpoint> endpoints = context.channel().endpoints();
     if (!endpoints.contains(endpoint)) {
       throw new IllegalArgumentException(
-          "endpoint must be one of " + endpoints + ", was " + endpoint);
+          "endpoint must be one of " + endpoints + ", but was " + endpoint);
     }
     return at(new Pin(endpoint, memberId));
   }
@@ -170,7 +171,7 @@ public record GrpcCalls(
   public Calls at(MemberId member) {
     if (member.isNone()) {
       throw new IllegalArgumentException(
-          "member must be the id of a member, was 0, as in the list of etcd's grpc-proxy");
+          "member must be a valid member ID, but was 0 (etcd's grpc-proxy lists members with ID 0)");
     }
     if (memberWithId(member.value()).isEmpty()) {
       context.channel().lookAgain();
@@ -308,7 +309,7 @@ public record GrpcCalls(
   @Override
   public Optional<EtcdException> outage(String operation, Duration waited) {
     if (!context.reachability().isConnected()) {
-      return Optional.of(unreachable(operation, " within " + waited));
+      return Optional.of(unreachable(operation, " within " + DurationText.of(waited)));
     }
     return refusedLogin().map(CallFailure.ofStream(this, operation, 0)::of);
   }
@@ -333,8 +334,8 @@ public record GrpcCalls(
     }
     if (tokens != null && tokens.waitsForCredentials()) {
       return Optional.of(
-          "the supplier or file of the credentials blocks. If a static initializer makes this call,"
-              + " move the supplier to another class");
+          "still waiting for the credentials supplier or file. If a static initializer makes this"
+              + " call, move the supplier to another class");
     }
     return refusedLogin().map(AttemptFailure::detail);
   }

@@ -29,7 +29,7 @@ final class PermissionAdvice {
 
   private static String user(@Nullable TokenSource tokens) {
     if (tokens == null) { // without a certificate either, etcd says that the user name is empty
-      return "The user that the client certificate names";
+      return "The user named in the client certificate";
     }
     return tokens
         .user()
@@ -42,7 +42,7 @@ final class PermissionAdvice {
       return "write permission for all keys of the lease";
     }
     if (request instanceof LeaseTimeToLiveRequest || request instanceof LeaseLeasesRequest) {
-      return "read permission for all keys that have the lease";
+      return "read permission for all keys attached to the lease";
     }
     List<RequiredPermission> permissions = RequiredPermission.of(request);
     if (permissions.isEmpty()) {
