@@ -17,14 +17,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A connection to all members of one cluster. All clients are created over a connection. Safe for
- * use by many threads.
+ * The client's connection to an etcd cluster. It manages the TCP connections to the members,
+ * balances calls across them, and fails over when a member fails. Every API client, such as {@code
+ * KvClient}, sends its calls through a {@code Connection}, and several clients can share one.
+ * Thread-safe.
  *
- * <p>The connection keeps all endpoints connected. By default, it sends writes to the leader, reads
- * to the quick members in turn, and a retry to another endpoint at random. When an endpoint is
- * disconnected, calls immediately go to the others; the endpoint is used again when it is
- * reconnected and its member answers in time. Calls and watches also leave a member that is silent
- * or behind; {@link #endpoints} has the verdict about each.
+ * <p>The connection keeps all endpoints connected. By default, it sends writes to the etcd leader,
+ * distributes reads round robin over the low-latency members, and sends a retry to another
+ * endpoint, chosen at random. When an endpoint is disconnected, calls immediately go to the other
+ * endpoints. The endpoint is used again once it has reconnected and its member responds in time.
+ * Calls and watches also fail over from a member that is unresponsive or lagging. {@link
+ * #endpoints} shows the client's current assessment of each member.
  *
  * <pre>{@code
  * try (Connection connection =
@@ -40,9 +43,9 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   }
 
   /**
-   * Returns a builder for a client that owns its connection.
+   * Returns a builder that opens a connection, and then creates a client that owns that connection.
    *
-   * @param client creates the client over the connection
+   * @param client the function that creates the client from the new connection
    */
   static <T> ConnectionBuilder<T> builder(Function<Connection, T> client) {
     requireNonNull(client, "client");
@@ -53,121 +56,149 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   List<EndpointStatus> endpoints();
 
   /**
-   * Returns the members that the client uses or misses, also behind a shared address, in the order
-   * of their addresses. Unlike those of {@link #endpoints}, these verdicts ignore brief faults, so
-   * they suit meters and alerts. Makes no call.
+   * Returns the members that the client is connected to or is trying to reach, sorted by address.
+   * The list includes the individual members behind a shared address, such as a load balancer.
+   * Unlike {@link #endpoints}, this method ignores brief faults when it reports a member's health,
+   * so it is suitable for metrics and alerts. It does not send a request.
    */
   List<KnownMember> members();
 
   /**
-   * Notifies {@code listener} of the {@link #members} now and after changes, on the connection's
-   * executor. A slow listener skips to the latest list.
+   * Calls {@code listener} with the current list of {@link #members}, and again after the list
+   * changes. The listener runs on the connection's executor. A slow listener skips intermediate
+   * lists, and receives the latest list.
    *
-   * @return removes the listener when it is closed
+   * @return a subscription; close it to remove the listener
    */
   Subscription onMembersChange(Consumer<List<KnownMember>> listener);
 
   /**
-   * Returns the certificate that new connections present; empty without one, and with a TLS context
-   * of your own.
+   * Returns the client certificate that new TCP connections present for mutual TLS. The result is
+   * empty if no client certificate is configured, or if you have supplied your own TLS context.
    */
   Optional<ClientCertificate> clientCertificate();
 
   /**
-   * Returns why calls cannot succeed now, in one line for people: no endpoint can be reached, the
-   * cluster has no leader, the login is refused or waits for its credentials, or the connection is
-   * closed. Makes no call, so it knows of the leader and the login only what recent calls have
-   * shown.
+   * Returns a one-line, human-readable reason why calls cannot currently succeed, or empty if no
+   * such reason is known. The possible reasons are:
+   *
+   * <ul>
+   *   <li>No endpoint can be reached.
+   *   <li>The cluster has no leader.
+   *   <li>etcd has rejected the login, or the client is still waiting for the credentials.
+   *   <li>The connection is closed.
+   * </ul>
+   *
+   * <p>This method does not send a request, so its knowledge of the leader and the login comes only
+   * from recent calls.
    */
   Optional<String> outageReason();
 
   /**
-   * Adds a listener for the events from now on, like that of {@link ConnectionBuilder#listener}.
-   * Each listener has its own queue of events.
+   * Adds a listener for future connection events. It works like a listener that is set with {@link
+   * ConnectionBuilder#listener}. Each listener has its own event queue, so a slow listener does not
+   * delay the other listeners.
    *
-   * @return removes the listener when it is closed
+   * @return a subscription; close it to remove the listener
    */
   Subscription addListener(ConnectionListener listener);
 
   /**
-   * Adds an observer for the calls that start from now on, with any client over this connection.
+   * Adds an observer for all future calls of all clients that use this connection.
    *
-   * @return removes the observer when it is closed; calls in flight are observed until they end
+   * @return a subscription; close it to remove the observer. Calls that are in flight at that time
+   *     are still observed until they finish.
    */
   Subscription addObserver(CallObserver observer);
 
   /**
-   * Replaces the list of endpoints. Calls in flight on a removed endpoint finish there; streams
-   * move to another endpoint. Endpoints that are in both lists stay connected.
+   * Replaces the list of endpoints. Calls that are in flight on a removed endpoint finish on that
+   * endpoint, and streams such as watches move to another endpoint. Endpoints that are in both the
+   * old and the new list stay connected.
    *
-   * <p>From then on, neither DNS nor the member list changes the endpoints.
+   * <p>Calling this method permanently turns off {@linkplain ConnectionBuilder#discover DNS
+   * discovery} and {@link ConnectionBuilder#followMembers followMembers} for this connection.
    *
-   * @param urls at least one, under the same rules as in the builder; without a scheme, they use
-   *     TLS if this connection does
-   * @throws IllegalArgumentException if a rule is broken, or if the scheme differs from the one
-   *     that the connection was built with; the endpoints are unchanged then
+   * @param urls at least one endpoint, in the format of {@link
+   *     ConnectionBuilder#endpoints(Collection)}. Endpoints without a scheme use TLS if this
+   *     connection does.
+   * @throws IllegalArgumentException if {@code urls} is invalid, or if its scheme differs from the
+   *     scheme that the connection was built with. In that case, the endpoints are unchanged.
    */
   void replaceEndpoints(Collection<String> urls);
 
   /**
-   * Replaces all TLS settings, including the server name and the files that are reloaded. Returns
-   * without waiting for the endpoints.
+   * Replaces all TLS settings, including the server name and the set of files to reload. This
+   * method does not wait for the endpoints to reconnect.
    *
-   * <p>The connections to the endpoints are replaced one by one, and no call fails. Where the new
-   * settings do not work, the old connection stays for as long as it lasts, and {@link
-   * EndpointStatus#lastFailure} says why. Connections that {@link #connectTo} opens from now on use
-   * the new settings.
+   * <p>The client replaces its TCP connections one by one, without failing any call. If the new
+   * settings do not work for an endpoint, the client keeps using the old TCP connection to that
+   * endpoint for as long as it stays open, and {@link EndpointStatus#lastFailure} reports the
+   * error. Later calls of {@link #connectTo} also use the new settings.
    *
    * @throws IllegalStateException if the connection was built without TLS
-   * @throws IllegalArgumentException if the settings cannot be used; nothing has changed then
+   * @throws IllegalArgumentException if the settings cannot be used. In that case, the old settings
+   *     stay in effect.
    * @throws EtcdException if the connection is closed
    */
   void replaceTls(Tls tls);
 
   /**
-   * Opens another connection with the settings and the credentials of this one, but without its
-   * listeners and observers. It is for members that this connection does not use, such as a learner
-   * whose status is of interest. The caller closes it.
+   * Opens a second connection to other endpoints. The new connection has the settings and
+   * credentials of this connection, but not its listeners and observers. Use it to reach members
+   * that this connection does not use, for example to read the status of a learner. You must close
+   * the returned connection.
    *
-   * @param urls at least one, under the same rules as in the builder; without a scheme, they use
-   *     TLS if this connection does
-   * @throws IllegalArgumentException if a rule is broken
+   * @param urls at least one endpoint, in the format of {@link
+   *     ConnectionBuilder#endpoints(Collection)}. Endpoints without a scheme use TLS if this
+   *     connection does.
+   * @throws IllegalArgumentException if {@code urls} is invalid
    */
   Connection connectTo(Collection<String> urls);
 
   /**
-   * Waits until at least one endpoint is connected.
+   * Waits until at least one endpoint is connected. Calling this method is optional, because calls
+   * wait for a connection by default.
    *
    * @param timeout the maximum time to wait
-   * @throws EtcdException if no endpoint is connected by then; the message has the reason for each
-   *     endpoint, and the reason why DNS returned none
+   * @throws EtcdException if no endpoint is connected within the timeout. The message gives the
+   *     reason for each endpoint, and says why DNS discovery found no endpoints if it has failed.
    */
   void awaitReady(Duration timeout);
 
   /**
-   * Returns the executor on which futures complete and listeners are called: the one given to the
-   * builder, or the connection's own threads. It never rejects a task.
+   * Returns the executor on which futures complete and listeners run. It passes tasks to the
+   * executor that was given to the builder, or by default to the connection's own thread pool. It
+   * never rejects a task.
    */
   Executor executor();
 
   /**
-   * Closes the connection. Calls in flight fail. While a member is connected, it first waits up to
-   * two seconds for locks and leases that are being released, and as long for the deletion of the
-   * slots of exactly-once writes. If a lock has just been lost, its release starts up to two
-   * seconds later, after the listeners. Its threads for I/O have ended when it returns, unless
-   * another connection uses them. Closing twice has no effect.
+   * Closes the connection, and fails all calls that are in flight. Closing it again has no effect.
+   *
+   * <p>If a member is connected, this method first waits for cleanup work:
+   *
+   * <ul>
+   *   <li>It waits up to 2 s for locks and leases that are in the process of being released. A lock
+   *       that has just been lost gets up to 2 s more, because its loss listeners run before it is
+   *       released.
+   *   <li>It waits up to 2 s while the helper keys (slots) of exactly-once writes are deleted.
+   * </ul>
+   *
+   * <p>When this method returns, the client's I/O threads have terminated, unless another
+   * connection still uses them.
    */
   @Override
   void close();
 
   /**
-   * Stops accepting calls, waits for the calls in flight, and closes the connection. Streams are
-   * cancelled immediately.
+   * Closes the connection gracefully: rejects new calls, waits for the calls in flight, and then
+   * closes the connection. Streams, such as watches, are cancelled immediately.
    *
-   * @param timeout the maximum time to wait; calls that are still in flight then fail
-   * @return whether all calls ended by themselves
-   * @throws EtcdException if the thread is interrupted; the connection is closed without waiting
-   *     then
+   * @param timeout the maximum time to wait. Calls that are still in flight after this time fail.
+   * @return true if all calls finished within the timeout
+   * @throws EtcdException if the thread is interrupted. In that case, the connection is closed
+   *     without waiting for the calls.
    */
   boolean close(Duration timeout);
 }

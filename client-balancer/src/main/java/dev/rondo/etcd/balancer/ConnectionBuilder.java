@@ -37,9 +37,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link Connection}, or a client that owns one. Not safe for use by many threads.
+ * Builds a {@link Connection}, or a client that owns a connection. {@code Etcd.builder()} and
+ * {@link Connection#builder()} both return this builder. Only the endpoints are required. Not
+ * thread-safe.
  *
- * @param <T> what {@link #build} returns: the connection, or a client that owns it
+ * <pre>{@code
+ * try (Etcd client =
+ *     Etcd.builder()
+ *         .endpoints(endpoints)
+ *         .calls(call -> call.timeout(Duration.ofSeconds(5)))
+ *         .build()) {
+ *   client.kv().get("orders/17");
+ * }
+ * }</pre>
+ *
+ * @param <T> the type that {@link #build} returns: the connection, or a client that owns it
  */
 public final class ConnectionBuilder<T> {
   private final Function<Connection, T> client;
@@ -87,16 +99,18 @@ public final class ConnectionBuilder<T> {
   /**
    * Sets the endpoints of the cluster.
    *
-   * <p>An endpoint is a URL as {@link Endpoint} describes it, or {@code host:port}, or a host. If
-   * it has no scheme, it gets that of the others. If none has one, it is {@code https} with {@link
-   * #tls} settings, whether they are set before or after this call, and otherwise {@code http}.
+   * <p>An endpoint is a URL (see {@link Endpoint}), {@code host:port}, or just a host. An endpoint
+   * without a scheme gets the scheme of the other endpoints. If no endpoint has a scheme, the
+   * client uses {@code https} if you call {@link #tls}, before or after this method, and {@code
+   * http} otherwise.
    *
-   * <p>Each string may be a list, such as {@code "10.0.0.1:2379,10.0.0.2:2379"}, separated by
-   * commas, semicolons, spaces or line ends. Quotes, brackets around the list and a byte order mark
-   * are ignored.
+   * <p>Each string may contain several endpoints, such as {@code "10.0.0.1:2379,10.0.0.2:2379"},
+   * separated by commas, semicolons, spaces or line breaks. Quotes, brackets around the list and a
+   * byte order mark are ignored.
    *
-   * @param urls at least one endpoint, without duplicates. All must have the same scheme.
-   * @throws IllegalArgumentException if a rule is broken; the message names the endpoint
+   * @param urls at least one endpoint, without duplicates. All endpoints must have the same scheme.
+   * @throws IllegalArgumentException if the list is empty or invalid. The message includes the
+   *     offending endpoint.
    */
   public ConnectionBuilder<T> endpoints(Collection<String> urls) {
     givenEndpoints = Endpoints.parse(urls, tls != null);
@@ -104,8 +118,9 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Finds the endpoints in DNS, and follows changes there. Calls that are made before the first DNS
-   * response wait for it, within their timeout.
+   * Discovers the endpoints through DNS SRV records, and keeps following changes to those records.
+   * Use this method instead of {@code endpoints}. Calls that are made before the first DNS response
+   * wait for that response, up to their timeout.
    */
   public ConnectionBuilder<T> discover(@Nullable DnsSrv srv) {
     discovery = srv;
@@ -113,8 +128,8 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Replaces the endpoints with those in the cluster's own member list, and follows changes to that
-   * list. Off by default.
+   * Makes the client replace its endpoints with the client URLs from the cluster's member list, and
+   * keep following changes to that list. This is off by default, and null turns it off.
    */
   public ConnectionBuilder<T> followMembers(@Nullable MemberSync sync) {
     memberSync = sync;
@@ -122,12 +137,13 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Resolves host names and SRV records with these DNS servers. They are queried in order until one
-   * responds, and names are not completed with a search list. By default, the servers and the
-   * search list of the operating system are used.
+   * Sets the DNS servers that resolve host names and SRV records. The client queries the servers in
+   * order until one responds, and does not append search domains to names. By default, the client
+   * uses the operating system's DNS servers and search domains.
    *
-   * @param servers at least one, each with an IP address
-   * @throws IllegalArgumentException if there is none, or if one has an unresolved host name
+   * @param servers at least one server, each with an IP address
+   * @throws IllegalArgumentException if {@code servers} is empty, or contains an unresolved host
+   *     name
    */
   public ConnectionBuilder<T> dnsServers(InetSocketAddress... servers) {
     requireNonNull(servers, "servers");
@@ -145,13 +161,14 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Connects to all endpoints through an HTTP proxy, with {@code CONNECT}. The proxy resolves their
-   * host names, and TLS runs from this client to etcd. By default no proxy is used, whatever the
-   * system properties and the environment say.
+   * Connects to all endpoints through an HTTP proxy, using {@code CONNECT} tunnels. The proxy
+   * resolves the endpoints' host names, and TLS is end-to-end between this client and etcd. By
+   * default, the client uses no proxy. It ignores the proxy settings in system properties and
+   * environment variables.
    *
    * @param url {@code http://host:port}, or {@code http://user:password@host:port} for Basic
-   *     authentication, which is sent without TLS. The scheme is optional.
-   * @throws IllegalArgumentException if {@code url} has another form
+   *     authentication. The proxy credentials are sent without TLS. The scheme is optional.
+   * @throws IllegalArgumentException if {@code url} has any other form
    */
   public ConnectionBuilder<T> httpProxy(String url) {
     proxy = HttpProxy.parse(Required.text("httpProxy", url));
@@ -159,17 +176,19 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Accepts a new cluster ID once most members report it, or the only one does. The ID changes when
-   * etcd is restored from a backup as a new cluster. This setting also lets SRV records that name
-   * only new hosts lead to another cluster, unless the client uses {@link #followMembers}.
+   * Sets whether the client accepts a new cluster ID as soon as a majority of the members report
+   * it, even if the cluster has only one member. The cluster ID changes when etcd is restored from
+   * a backup as a new cluster. This setting also lets the client switch to another cluster if the
+   * SRV records list only new hosts, unless the client uses {@link #followMembers}.
    *
-   * <p>By default, all endpoints have to report the new ID, and they must lead to at least two
-   * members. Until then the ID is rejected with {@link Code#CLUSTER_ID_MISMATCH}, because an
-   * address may now belong to a different cluster.
+   * <p>By default, the client accepts a new ID only if all endpoints report it, and those endpoints
+   * lead to at least two members. Until then, the client rejects the new ID with {@link
+   * Code#CLUSTER_ID_MISMATCH}, because an address may have been reassigned to a different cluster.
    *
-   * <p>With or without this setting, endpoints that have never led to the old cluster cannot
-   * outvote those that have, and a configured endpoint that still answers with the old ID prevents
-   * the switch. With {@link #followMembers}, the endpoints of the latest member list vote.
+   * <p>Two rules apply with or without this setting. Endpoints that have never led to the old
+   * cluster cannot outvote endpoints that have. And the client does not switch while a configured
+   * endpoint still responds with the old ID. With {@link #followMembers}, the endpoints that count
+   * are those in the latest member list.
    *
    * @param allow false by default
    */
@@ -185,17 +204,20 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Logs in as {@code user} before the first call, and again whenever a server refuses the token.
+   * Authenticates with a user name and a password. The client logs in before the first call, and
+   * again whenever a server rejects its token.
    *
    * <p>Without TLS, the password is sent in plaintext. If authentication is disabled in the
    * cluster, calls are made without a token.
    *
-   * <p>Name and password may be the whole contents of files. If the server refuses them, they are
-   * tried without line ends after them and a byte order mark before them.
+   * <p>You can pass the untrimmed contents of a file as the name or the password. If the server
+   * rejects the credentials, the client tries again without trailing line breaks and without a
+   * leading byte order mark.
    *
-   * @param user the name, not empty
-   * @param password not empty; the connection makes a copy, and erases that copy when it is closed
-   * @throws IllegalStateException if a {@link #token} is set
+   * @param user the user name; must not be empty
+   * @param password must not be empty. The connection makes a copy, and erases that copy when it is
+   *     closed.
+   * @throws IllegalStateException if a {@link #token} is already set
    */
   public ConnectionBuilder<T> user(String user, char[] password) {
     return credentials(
@@ -204,20 +226,22 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Logs in as {@code user}; see {@link #user(String, char[])}. Unlike an array, a string cannot be
-   * erased.
+   * Authenticates with a user name and a password; see {@link #user(String, char[])}. Unlike an
+   * array, a string cannot be erased from memory.
    */
   public ConnectionBuilder<T> user(String user, String password) {
     return user(user, Required.value("password", password).toCharArray());
   }
 
   /**
-   * Logs in as {@code user} with the password in a file, which is read now and for each login; see
-   * {@link #userFrom(Supplier)}.
+   * Authenticates as {@code user} with a password from a file. The file is read immediately, and
+   * again for each login, so the password can be rotated. {@link #userFrom(Supplier)} describes
+   * what happens if etcd rejects the password.
    *
-   * @param passwordFile text in UTF-8, or in UTF-16 with a byte order mark, at most 64 KiB; line
-   *     ends after it are ignored
-   * @throws IllegalArgumentException if the file cannot be read, is empty or is no such text
+   * @param passwordFile a text file of at most 64 KiB, in UTF-8, or in UTF-16 with a byte order
+   *     mark. Trailing line breaks are ignored.
+   * @throws IllegalArgumentException if the file cannot be read, is empty, or does not have this
+   *     format
    */
   public ConnectionBuilder<T> userFrom(String user, Path passwordFile) {
     return credentials(
@@ -225,7 +249,10 @@ public final class ConnectionBuilder<T> {
             Required.value("user", user), Required.file("passwordFile", passwordFile)));
   }
 
-  /** Logs in with the name and the password in two files; see {@link #userFrom(String, Path)}. */
+  /**
+   * Authenticates with a user name and a password that are read from two files; see {@link
+   * #userFrom(String, Path)}.
+   */
   public ConnectionBuilder<T> userFrom(Path userFile, Path passwordFile) {
     return credentials(
         UserCredentials.passwordFrom(
@@ -233,17 +260,19 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Logs in as {@link #user(String, char[])} does, but asks {@code supplier} for each login, so
-   * that name and password may change while the connection is open.
+   * Authenticates like {@link #user(String, char[])}, but calls {@code supplier} for each login, so
+   * that the user name and the password can change while the connection is open.
    *
-   * <p>If the server refuses them, or the supplier throws or returns null, it is asked again after
-   * a pause that grows from 0.5 to 8 s. Calls wait meanwhile, and after their timeout fail with
-   * {@link Code#AUTH_FAILED} or {@link Code#UNAUTHENTICATED}. The message of the supplier's
-   * exception is never shown, because it may quote a secret.
+   * <p>If the server rejects the credentials, or the supplier throws or returns null, the client
+   * calls the supplier again after a backoff that grows from 0.5 s to 8 s. Meanwhile, etcd calls
+   * wait. If they time out, they fail with {@link Code#AUTH_FAILED} or {@link
+   * Code#UNAUTHENTICATED}. The client never shows the message of the supplier's exception, because
+   * it may contain a secret.
    *
-   * @param supplier called by one thread of the connection at a time. It may block, and is
-   *     interrupted after 30 s or when the connection is closed. It must not use this connection.
-   * @throws IllegalStateException if a {@link #token} is set
+   * @param supplier is called on the connection's threads, by one thread at a time. It may block,
+   *     and is interrupted after 30 s or when the connection is closed. It must not use this
+   *     connection.
+   * @throws IllegalStateException if a {@link #token} is already set
    */
   public ConnectionBuilder<T> userFrom(Supplier<UserPassword> supplier) {
     Objects.requireNonNull(supplier, "supplier");
@@ -251,35 +280,39 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sends this token with every call, for example a JSON Web Token that was issued elsewhere. The
-   * token is never renewed: when a server refuses it, calls fail with the server's error code.
+   * Sends this authentication token with every call, for example a JSON Web Token that was issued
+   * elsewhere. The token is never renewed: when a server rejects it, calls fail with the server's
+   * error code.
    *
-   * @param token not empty, of visible ASCII characters; white space around them is ignored
-   * @throws IllegalStateException if a {@link #user(String, char[]) user} is set
+   * @param token a non-empty string of visible ASCII characters. Surrounding white space is
+   *     ignored.
+   * @throws IllegalStateException if a {@link #user(String, char[]) user} is already set
    */
   public ConnectionBuilder<T> token(String token) {
     return credentials(UserCredentials.token(Required.value("token", token)));
   }
 
   /**
-   * Sends the token in a file, which is read now and whenever a token is needed; see {@link
-   * #tokenFrom(Supplier)}.
+   * Authenticates with a token from a file. The file is read immediately, and again whenever the
+   * client needs a new token; see {@link #tokenFrom(Supplier)}.
    *
-   * @param file visible ASCII characters, at most 64 KiB; white space around them is ignored
-   * @throws IllegalArgumentException if the file cannot be read, is empty or is no such text
+   * @param file a file of at most 64 KiB that contains visible ASCII characters. Surrounding white
+   *     space is ignored.
+   * @throws IllegalArgumentException if the file cannot be read, is empty, or does not have this
+   *     format
    */
   public ConnectionBuilder<T> tokenFrom(Path file) {
     return credentials(UserCredentials.tokenFrom(Required.file("the token file", file)));
   }
 
   /**
-   * Sends a token from {@code supplier} with every call. It is asked before the first call and
-   * whenever a server refuses the token, at most every 500 ms. Calls wait for a valid token within
-   * their timeout.
+   * Sends an authentication token from {@code supplier} with every call. The client calls the
+   * supplier before the first etcd call, and again whenever a server rejects the token, but at most
+   * every 500 ms. etcd calls wait for a valid token, up to their timeout.
    *
-   * @param supplier returns visible ASCII characters; called like that of {@link
-   *     #userFrom(Supplier)}
-   * @throws IllegalStateException if a {@link #user(String, char[]) user} is set
+   * @param supplier returns a token of visible ASCII characters. It is called under the same
+   *     threading rules as the supplier of {@link #userFrom(Supplier)}.
+   * @throws IllegalStateException if a {@link #user(String, char[]) user} is already set
    */
   public ConnectionBuilder<T> tokenFrom(Supplier<String> supplier) {
     Objects.requireNonNull(supplier, "supplier");
@@ -299,34 +332,42 @@ public final class ConnectionBuilder<T> {
     return this;
   }
 
-  /** Changes the default call settings of all clients over this connection. */
+  /**
+   * Changes the default call settings, such as the timeout, for all clients that use this
+   * connection.
+   */
   public ConnectionBuilder<T> calls(Consumer<CallSettings.Builder> changes) {
     calls = calls.with(changes);
     return this;
   }
 
   /**
-   * Makes all puts, deletes and transactions {@linkplain CallSettings.Builder#exactlyOnce exactly
-   * once}.
+   * Enables {@link CallSettings.Builder#exactlyOnce exactlyOnce} by default for all puts, deletes
+   * and transactions. The client can then retry these writes after a failure, and etcd still
+   * applies each of them at most once.
    */
   public ConnectionBuilder<T> exactlyOnce() {
     return calls(call -> call.exactlyOnce(true));
   }
 
   /**
-   * Sends concurrent calls of single keys {@linkplain CallSettings.Builder#batching in batches}.
-   * The writes of a batch share a revision.
+   * Enables {@link CallSettings.Builder#batching batching} by default, so that concurrent
+   * single-key calls are sent together in one transaction. The writes in a batch share a revision.
    */
   public ConnectionBuilder<T> batching() {
     return calls(call -> call.batching(true));
   }
 
   /**
-   * Sets where the slots of exactly-once writes are stored. No namespace is added to this prefix,
-   * so namespaces do not see the slots unless it begins with theirs. Watches and caches of this
-   * connection leave out all keys with this prefix, unless their range lies inside it.
+   * Sets the key prefix for slots, the small helper keys in which exactly-once writes record that
+   * they were applied.
    *
-   * @param prefix ends with a slash, and has no other keys; {@code _rondo/slots/} by default
+   * <p>The client does not add a namespace to this prefix, so a namespaced client sees the slots
+   * only if the slot prefix starts with its namespace. The watches and caches of this connection
+   * skip all keys under the slot prefix, unless their whole range lies inside that prefix.
+   *
+   * @param prefix must end with a slash, and must not be used for any other keys; {@code
+   *     _rondo/slots/} by default
    */
   public ConnectionBuilder<T> slotPrefix(String prefix) {
     String text = Required.text("slotPrefix", prefix);
@@ -339,11 +380,11 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Puts the name of the application before Rondo's own in the user agent of all calls, which is
-   * then like {@code shop/1.2 rondo/1.0.0 grpc-java-netty/1.70.0}. Proxies log it, and the
-   * companion's console tells clients apart by it.
+   * Adds your application's name to the front of the user agent of all calls. The result looks like
+   * {@code shop/1.2 rondo/1.0.0 grpc-java-netty/1.70.0}. Proxies log the user agent, and the
+   * console of the companion server (Rondo's test server) uses it to tell clients apart.
    *
-   * @param application printable ASCII, such as {@code shop/1.2}
+   * @param application printable ASCII text, such as {@code shop/1.2}
    */
   public ConnectionBuilder<T> userAgent(String application) {
     userAgent = UserAgent.of(Required.text("userAgent", application));
@@ -351,9 +392,9 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Tells the client the {@code --max-txn-ops} of the servers, which they do not report.
-   * Exactly-once writes and {@code transact} refuse larger transactions without sending them, and
-   * batches stay within the limit.
+   * Tells the client the value of the servers' {@code --max-txn-ops} flag, which etcd does not
+   * report to clients. Exactly-once writes and {@code transact} reject larger transactions without
+   * sending them, and batches stay within the limit.
    *
    * @param limit at least 4; 128 by default, as in etcd
    */
@@ -363,27 +404,32 @@ public final class ConnectionBuilder<T> {
     return this;
   }
 
-  /** Sets the listener that is notified of the events of the connection. */
+  /**
+   * Sets a listener for connection events, such as disconnects and retries. It replaces a listener
+   * that was set earlier. To have several listeners, use {@link Connection#addListener}.
+   */
   public ConnectionBuilder<T> listener(ConnectionListener listener) {
     this.listener = requireNonNull(listener, "listener");
     return this;
   }
 
-  /** Adds an observer of calls, for metrics and traces. There may be several. */
+  /** Adds a call observer, for metrics and tracing. You can add several observers. */
   public ConnectionBuilder<T> observer(CallObserver observer) {
     observers.add(Objects.requireNonNull(observer, "observer"));
     return this;
   }
 
   /**
-   * Completes futures and calls listeners on {@code executor}. The connection does not shut it
-   * down. By default, this happens on a pool of the connection, which grows as needed.
+   * Sets the executor on which futures complete and listeners run. The connection does not shut
+   * this executor down. By default, the connection uses its own thread pool, which grows as needed.
    *
-   * <p>If {@code executor} rejects a task, or runs it on the submitting thread, the pool runs the
-   * task instead. So it does with the tasks that still wait in an {@code ExecutorService} which was
-   * shut down. The executor must not drop tasks in any other way, because a future would then never
-   * complete. Blocking calls and deadlines do not depend on the executor. A callback that waits for
-   * a future of this client needs another thread of the executor.
+   * <p>If {@code executor} rejects a task, or tries to run it on the submitting thread, the
+   * connection's own pool runs the task instead. That pool also takes over the tasks that are still
+   * queued in an {@code ExecutorService} after its shutdown. The executor must not drop tasks in
+   * any other way, because a future would then never complete.
+   *
+   * <p>Blocking calls and timeouts do not depend on the executor. If a callback blocks on another
+   * future of this client, the executor needs a second thread to complete that future.
    */
   public ConnectionBuilder<T> executor(@Nullable Executor executor) {
     this.executor = executor;
@@ -391,15 +437,16 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets the maximum size of a response. Larger responses are refused.
+   * Sets the maximum size of a response. A larger response fails with {@link
+   * Code#RESPONSE_TOO_LARGE}.
    *
-   * <p>The limit must allow for the largest watch response. etcd puts as many events into one as
-   * fit into its {@code --max-request-bytes} plus 512 KiB (2 MiB by default). A single event may be
-   * larger: with the previous value, up to twice {@code --max-request-bytes}. 4 MiB are enough for
-   * etcd's defaults.
+   * <p>The limit must allow for the largest watch response. etcd fills a watch response with events
+   * up to its {@code --max-request-bytes} plus 512 KiB, which is 2 MiB by default. A single event
+   * can be larger: if it includes the previous value, up to twice {@code --max-request-bytes}. With
+   * etcd's default settings, 4 MiB is enough.
    *
-   * @param bytes at least 1; by default half of the JVM's memory for messages, which is usually the
-   *     heap's maximum, and less than 2 GiB
+   * @param bytes at least 1. The default is half of the memory that the JVM has for gRPC messages,
+   *     which is usually the maximum heap size, but it is always less than 2 GiB.
    */
   public ConnectionBuilder<T> maxResponseBytes(int bytes) {
     requireAtLeast("maxResponseBytes", 1, bytes);
@@ -408,7 +455,8 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets how calls are distributed over the endpoints. The default is {@link PickPolicy#QUICKEST}.
+   * Sets the load balancing policy, which decides which endpoint gets each call. The default is
+   * {@link PickPolicy#QUICKEST}.
    */
   public ConnectionBuilder<T> policy(PickPolicy policy) {
     this.policy = requireNonNull(policy, "policy");
@@ -438,25 +486,28 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets the liveness check, which disconnects an endpoint that seems connected but does not
-   * respond.
+   * Configures the liveness check, which detects a member that has stopped responding although its
+   * TCP connection is still open.
    *
-   * <p>If no data arrives from an endpoint for {@code threshold} while a call waits there, the
-   * endpoint is probed. If it is slow to respond while another endpoint responds, reads and new
-   * calls go elsewhere. If it does not respond within {@code probe}, it is disconnected: calls in
-   * flight there fail or are retried by the usual rules. But as long as no other connection
-   * responds, writes keep waiting there.
+   * <p>If a call is waiting at an endpoint, and no data has arrived from that endpoint for {@code
+   * threshold}, the client sends it a small test request, called a probe. If the endpoint is slow
+   * to answer the probe while another endpoint responds, waiting reads and new calls go to other
+   * endpoints. If the endpoint does not answer within {@code probe}, the client disconnects it, and
+   * its calls in flight fail or are retried according to the usual retry rules. However, writes
+   * keep waiting at that endpoint for as long as no other TCP connection responds.
    *
-   * <p>An endpoint gets more time if it is distant or transfers large messages, if no other
-   * endpoint responds either, and while this process gets no CPU time. The manual's page "The
-   * liveness check" has the details.
+   * <p>The client extends these times if the endpoint has a high latency or is transferring large
+   * messages, if no other endpoint responds either, and while this process gets no CPU time. For
+   * details, see "The liveness check" in the manual.
    *
-   * <p>Shorter times disconnect a frozen member sooner, but also a healthy one that has no CPU time
-   * or network for that long. On a network that loses packets, a {@code probe} of 3 s lets writes
-   * outlast a stall instead of ending with an unknown outcome.
+   * <p>With shorter times, the client disconnects a frozen member sooner, but it also disconnects a
+   * healthy member whose CPU or network stalls for that long. On a network with packet loss, a
+   * {@code probe} of 3 s lets writes survive a stall instead of failing with an unknown outcome.
    *
-   * @param threshold 100 ms, the default, to one hour
-   * @param probe 100 ms to one hour; 500 ms by default
+   * @param threshold how long an endpoint may be silent before it is probed; between 100 ms and one
+   *     hour, and 100 ms by default
+   * @param probe how long the client waits for the response to a probe; between 100 ms and one
+   *     hour, and 500 ms by default
    */
   public ConnectionBuilder<T> liveness(Duration threshold, Duration probe) {
     requireNonNull(threshold, "threshold");
@@ -468,15 +519,18 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets how often the member that serves the watches has to confirm that it is current. If it does
-   * not, and another member does, the watches move there. So a member that fails delays their
-   * events by no more than this interval and about half a second.
+   * Sets the interval of the watch heartbeat, with which the client checks that the member serving
+   * its watches is up to date. If that member does not confirm this and another member does, the
+   * watches fail over to the other member. A member failure therefore delays watch events by at
+   * most this interval plus about half a second. This setting has no effect on etcd's Raft
+   * heartbeats.
    *
-   * <p>A heartbeat is a linearizable read that counts one key. A connection needs one for all its
-   * watches and caches, and none while its calls to that member show the same.
+   * <p>A watch heartbeat is a linearizable read that counts one key. All watches and caches of a
+   * connection share one heartbeat. The client skips it while other calls to that member already
+   * prove that the member is up to date.
    *
-   * @param interval 100 ms to one hour; by default one second, or the threshold of {@link
-   *     #liveness} if that is longer
+   * @param interval between 100 ms and one hour. The default is one second, or the {@code
+   *     threshold} of {@link #liveness} if that is longer.
    */
   public ConnectionBuilder<T> heartbeat(Duration interval) {
     requireNonNull(interval, "interval");
@@ -486,10 +540,11 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Limits the connections that the client keeps for one endpoint. If an endpoint stands for
-   * several members, as a Kubernetes service or a load balancer does, the client connects again in
-   * the background until it has one connection to each. With 1 it does not look for them, and a
-   * member that fails holds up all calls until the client has reconnected.
+   * Limits the number of TCP connections that the client keeps for one endpoint. If an endpoint
+   * leads to several members, as a Kubernetes Service or a load balancer does, the client opens
+   * further connections in the background until it has one to each member. With a limit of 1, the
+   * client does not look for further members, so a member failure stalls all calls until the client
+   * has reconnected.
    *
    * @param count at least 1; 7 by default
    */
@@ -500,13 +555,13 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets the liveness check.
+   * Configures the liveness check.
    *
-   * @deprecated Use {@link #liveness}, which does the same. This name suggests gRPC's pings or the
-   *     renewal of leases, and it sets neither.
+   * @deprecated Use {@link #liveness}, which has the same effect. The name {@code keepAlive}
+   *     suggests gRPC keepalive pings or lease renewal, but this method configures neither.
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // its annotation is no dependency of ours
+  @SuppressWarnings("InlineMeSuggester") // we do not depend on the @InlineMe annotation
   public ConnectionBuilder<T> keepAlive(Duration threshold, Duration probe) {
     return liveness(threshold, probe);
   }
@@ -533,12 +588,13 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Lets the connection take the place of another client library.
+   * Makes the connection act as a drop-in replacement for another client library. The jetcd bridge
+   * uses this method.
    *
    * @hidden
    */
   @Internal
-  @SuppressWarnings({"InvalidBlockTag", "exports"}) // for the modules that can name the type
+  @SuppressWarnings({"InvalidBlockTag", "exports"}) // exported only to Rondo's modules
   public ConnectionBuilder<T> dropIn(DropInSettings settings) {
     dropIn = settings;
     return this;
@@ -550,19 +606,22 @@ public final class ConnectionBuilder<T> {
    * @hidden
    */
   @Internal
-  @SuppressWarnings({"InvalidBlockTag", "exports"}) // for the modules that can name the type
+  @SuppressWarnings({"InvalidBlockTag", "exports"}) // exported only to Rondo's modules
   public ConnectionBuilder<T> environment(Environment simulated) {
     environment = simulated;
     return this;
   }
 
   /**
-   * Returns the connection, or the client that owns it. Never blocks: the endpoints are connected
-   * in the background.
+   * Returns the connection, or the client that owns it. This method never blocks, because the
+   * client connects to the endpoints in the background. To wait for a connection, call {@link
+   * Connection#awaitReady}.
    *
-   * @throws IllegalStateException if there are neither endpoints nor a {@link #discover} setting,
-   *     or both, or if there are TLS settings for plaintext endpoints, or a proxy for socket files
-   * @throws EtcdException with {@link Code#INCOMPATIBLE_LIBRARY} if a class or method is missing
+   * @throws IllegalStateException if neither or both of {@code endpoints} and {@link #discover} are
+   *     set, if TLS settings are combined with plaintext endpoints, or if {@link #httpProxy} or
+   *     {@link #followMembers} is combined with Unix domain sockets
+   * @throws EtcdException with {@link Code#INCOMPATIBLE_LIBRARY} if a library on the class path
+   *     lacks a class or method that the client needs
    */
   public T build() {
     EndpointSource source = source();

@@ -17,10 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current TLS settings of a connection, their credentials, and the reloading of their files.
- * Thread-safe.
+ * Holds a connection's current TLS settings and the credentials made from them, and periodically
+ * reloads the TLS files. Thread-safe.
  *
- * <p>New settings get a new bundle, so a late reload of the previous files cannot undo them.
+ * <p>Each new set of settings gets its own {@link CredentialBundle}, so a reload of the previous
+ * files that is still running cannot overwrite the new credentials.
  */
 final class ConnectionCredentials {
   private final Scheduler scheduler;
@@ -31,7 +32,9 @@ final class ConnectionCredentials {
   private volatile @Nullable Tls tls;
   private volatile CredentialBundle bundle;
 
-  /** Creates credentials from {@code tls}, which is null for the default of the scheme. */
+  /**
+   * Creates the credentials from {@code tls}, or the scheme's default credentials if it is null.
+   */
   ConnectionCredentials(
       Endpoint.Scheme scheme,
       @Nullable Tls tls,
@@ -48,7 +51,7 @@ final class ConnectionCredentials {
     this.onReloaded = onReloaded;
   }
 
-  /** Returns the settings that the user gave last; null if there were none. */
+  /** Returns the application's latest TLS settings, or null if it has not given any. */
   @Nullable Tls tls() {
     return tls;
   }
@@ -57,7 +60,7 @@ final class ConnectionCredentials {
     return bundle;
   }
 
-  /** Uses {@code next} for all handshakes from now on. Changes nothing if it throws. */
+  /** Uses {@code next} for all future handshakes. If this method throws, nothing has changed. */
   synchronized void replace(Tls next) {
     bundle = next.bundle();
     tls = next;
@@ -65,16 +68,19 @@ final class ConnectionCredentials {
     startReloading();
   }
 
-  /** Starts to check the files of the current settings, if they ask for that. */
+  /** Starts to check the TLS files for changes, if the current settings enable reloading. */
   synchronized void startReloading() {
     if (tls != null && tls.reloadEvery().isPresent()) {
       var reloader = new CredentialReloader(tls.trusted(), tls.identity(), bundle, this::reloaded);
-      // at once, because the settings may be older than the connection
+      // Check immediately, because the files may have changed since the Tls object read them.
       reload(reloader, bundle, tls.reloadEvery().orElseThrow());
     }
   }
 
-  /** Repeats until {@code target} is replaced. The interval follows a check, so none overlap. */
+  /**
+   * Checks the files repeatedly until {@code target} is replaced. Each interval starts when the
+   * previous check has finished, so checks never overlap.
+   */
   private void reload(CredentialReloader reloader, CredentialBundle target, Duration interval) {
     readExecutor.execute(
         () -> {

@@ -16,7 +16,10 @@ import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that settings and libraries fit together, and opens a connection. */
+/**
+ * Checks that the settings are consistent and the libraries are compatible, and then opens a
+ * connection.
+ */
 final class ConnectionFactory {
   private ConnectionFactory() {}
 
@@ -43,13 +46,17 @@ final class ConnectionFactory {
       scheduler.close();
       throw EtcdException.of(
           Code.INCOMPATIBLE_LIBRARY, WriteOutcome.NOT_APPLIED, "connect", LibraryAdvice.of(e), e);
-    } catch (RuntimeException | Error e) { // such as one of the gRPC settings
+    } catch (RuntimeException | Error e) { // for example, from the application's gRPC settings
       scheduler.close();
       throw e;
     }
   }
 
-  /** Checks that there are no TLS settings for plaintext; {@code given} names the endpoints. */
+  /**
+   * Checks that TLS settings are not combined with a plaintext scheme.
+   *
+   * @param given describes the endpoints in the error message
+   */
   static void checkTls(@Nullable Tls tls, Endpoint.Scheme scheme, Object given) {
     if (tls != null && !scheme.isSecure()) {
       throw new IllegalStateException(
@@ -65,8 +72,8 @@ final class ConnectionFactory {
   }
 
   /**
-   * Warns if credentials are sent without TLS. Data on a Unix domain socket does not leave the
-   * machine.
+   * Warns if credentials are sent without TLS. Unix domain sockets are exempt, because their data
+   * does not leave the machine.
    */
   private static void warnIfReadable(@Nullable UserCredentials user, Endpoint.Scheme scheme) {
     if (user != null && !scheme.isSecure() && !scheme.isSocketFile()) {

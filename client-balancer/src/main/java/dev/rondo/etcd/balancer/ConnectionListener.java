@@ -2,7 +2,11 @@ package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 
-/** Is notified of the events of a connection, for metrics and logs. */
+/**
+ * A listener for {@linkplain ConnectionEvent connection events}, such as disconnects and retries,
+ * which you can use for metrics and logging. Register it with {@link ConnectionBuilder#listener} or
+ * {@link Connection#addListener}.
+ */
 @FunctionalInterface
 public interface ConnectionListener {
   /**

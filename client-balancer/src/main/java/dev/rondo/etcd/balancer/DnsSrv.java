@@ -7,19 +7,22 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.regex.Pattern;
 
 /**
- * Finds the endpoints of a cluster in DNS, by the SRV records of {@code _etcd-client-ssl._tcp} in a
- * domain, or of {@code _etcd-client._tcp} for a cluster without TLS.
+ * Settings for discovering the endpoints of a cluster through DNS SRV records. Pass them to {@link
+ * ConnectionBuilder#discover}, for example as {@code discover(DnsSrv.of("example.com"))}.
+ * Immutable.
  *
- * <p>All endpoints of a connection have the same scheme, so only one of the two services is used.
- * The application must choose it: DNS responses can be forged, and must not decide whether
- * passwords are encrypted. The other service is only looked up to mention it in an error message.
+ * <p>The client looks up {@code _etcd-client-ssl._tcp} in the domain, or {@code _etcd-client._tcp}
+ * if you set {@link Builder#plaintext}. It uses only one of these two services, because all
+ * endpoints of a connection have the same scheme. The application has to choose the service,
+ * because DNS responses can be forged and must not decide whether passwords are encrypted. The
+ * client looks up the other service only to mention it in an error message.
  *
- * <p>The endpoints with the lowest priority value are used first. While none of them is connected,
- * those of the next priority are added; they are removed again once a better one is connected. All
- * endpoints in use get an equal share of the calls, so weights have no effect.
+ * <p>The client starts with the endpoints that have the lowest priority value. While none of them
+ * is connected, it adds the endpoints with the next higher value, and it removes those again once a
+ * preferred endpoint is connected. The weights in the SRV records have no effect.
  *
- * <p>With TLS, the certificate of a target in the domain is verified against the target's host
- * name. For a target outside the domain, the verification depends on the trusted CAs:
+ * <p>With TLS, if an SRV target is inside the domain, its certificate is verified against the
+ * target's host name. For a target outside the domain, the verification depends on the trusted CAs:
  *
  * <ul>
  *   <li>With the JDK's trust store, the certificate must be valid for the domain itself. Otherwise
@@ -32,9 +35,10 @@ import java.util.regex.Pattern;
  *
  * <p>If {@link Tls.Builder#serverName} is set, all targets are verified against that name instead.
  *
- * <p>The records are looked up again when their time to live has expired, but at least 5 seconds
- * and at most an hour after the last lookup, and every 5 seconds while an endpoint is disconnected.
- * If DNS fails or returns no endpoint, the known endpoints stay in use.
+ * <p>The client looks the records up again when their TTL (time to live) has expired, but no sooner
+ * than 5 s and no later than one hour after the previous lookup. While an endpoint is disconnected,
+ * it looks them up every 5 s. If a lookup fails or returns no endpoints, the client keeps its
+ * current endpoints.
  */
 public final class DnsSrv {
   private static final int LONGEST_NAME = 253;
@@ -42,7 +46,10 @@ public final class DnsSrv {
       Pattern.compile("[\\p{Alnum}_-]{1,63}(\\.[\\p{Alnum}_-]{1,63})*");
   private static final Pattern SERVICE_NAME = Pattern.compile("[\\p{Alnum}-]{1,40}");
 
-  /** The leading labels of a record name that give the service and the protocol. */
+  /**
+   * Matches the service and protocol labels at the start of a record name, such as {@code
+   * _client._tcp.}.
+   */
   private static final Pattern SERVICE_LABELS = Pattern.compile("^(_[^.]*\\.){1,2}");
 
   private final String domain;
@@ -58,7 +65,7 @@ public final class DnsSrv {
   }
 
   /**
-   * Finds the endpoints with TLS in {@code domain}.
+   * Returns settings that discover the TLS endpoints in {@code domain}.
    *
    * @throws IllegalArgumentException if {@code domain} is not a valid domain name
    */
@@ -67,9 +74,9 @@ public final class DnsSrv {
   }
 
   /**
-   * Returns a builder for the records in {@code domain}.
+   * Returns a builder for settings that use etcd's standard SRV records in {@code domain}.
    *
-   * @param domain such as {@code example.com}; always used as it is, without a search list
+   * @param domain a domain such as {@code example.com}. Search domains are never appended to it.
    * @throws IllegalArgumentException if {@code domain} is not a valid domain name
    */
   public static Builder builder(String domain) {
@@ -77,13 +84,13 @@ public final class DnsSrv {
   }
 
   /**
-   * Returns a builder for SRV records that are not named as etcd's tools expect, such as those of a
-   * headless service in Kubernetes.
+   * Returns a builder for SRV records that do not follow etcd's naming convention, such as the
+   * records of a headless Service in Kubernetes.
    *
-   * @param name the whole name, such as {@code _client._tcp.etcd.default.svc.cluster.local}. The
-   *     domain of the targets is the part after the service and protocol labels, which begin with
-   *     an underscore.
-   * @throws IllegalArgumentException if it is no DNS name
+   * @param name the full record name, such as {@code _client._tcp.etcd.default.svc.cluster.local}.
+   *     For certificate verification, the domain is the part after the service and protocol labels,
+   *     which are the labels that begin with an underscore.
+   * @throws IllegalArgumentException if {@code name} is not a valid DNS name
    */
   public static Builder builderForName(String name) {
     return new Builder(name, true);
@@ -93,7 +100,7 @@ public final class DnsSrv {
     return isPlaintext ? Endpoint.Scheme.HTTP : Endpoint.Scheme.HTTPS;
   }
 
-  /** Returns the names of the records, for one new connection. */
+  /** Returns the record names to look up. Each connection needs its own instance of the result. */
   EndpointSource.Srv source() {
     String targetDomain = isWholeName ? SERVICE_LABELS.matcher(domain).replaceFirst("") : domain;
     return new EndpointSource.Srv(
@@ -113,7 +120,7 @@ public final class DnsSrv {
     return "DnsSrv[" + service(isPlaintext) + "]";
   }
 
-  /** Builds a {@link DnsSrv}. Not safe for use by many threads. */
+  /** Builds a {@link DnsSrv}. Not thread-safe. */
   public static final class Builder {
     private final String domain;
     private final boolean isWholeName;
@@ -131,11 +138,12 @@ public final class DnsSrv {
     }
 
     /**
-     * Selects one of several clusters in a domain: looks up {@code _etcd-client-ssl-<serviceName>}
-     * or {@code _etcd-client-<serviceName>}. This is the name that etcd calls {@code
-     * --discovery-srv-name}.
+     * Selects one of several clusters in a domain. The client then looks up {@code
+     * _etcd-client-ssl-<serviceName>} or {@code _etcd-client-<serviceName>}. This setting
+     * corresponds to etcd's {@code --discovery-srv-name} flag.
      *
      * @param serviceName 1 to 40 letters, digits and hyphens
+     * @throws IllegalStateException if this builder came from {@link DnsSrv#builderForName}
      */
     public Builder serviceName(String serviceName) {
       if (isWholeName) {
@@ -155,7 +163,8 @@ public final class DnsSrv {
     }
 
     /**
-     * Sets whether to use the endpoints without TLS, {@code _etcd-client._tcp}; false by default.
+     * Sets whether to connect without TLS, using the {@code _etcd-client._tcp} records. The default
+     * is false.
      */
     public Builder plaintext(boolean plaintext) {
       this.plaintext = plaintext;

@@ -9,26 +9,33 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints that the user has given, parsed and checked.
+ * The parsed and validated endpoints that the application has configured.
  *
- * @param hasScheme whether the user has written a scheme; if not, the endpoints have a default
+ * @param hasScheme whether the application gave a scheme for any endpoint. If not, the endpoints in
+ *     {@code list} have a default scheme, which {@link #withDefault} can still change.
  */
 record Endpoints(List<Endpoint> list, boolean hasScheme) {
   static final Endpoints NONE = new Endpoints(List.of(), false);
 
   private static final Pattern BRACKET = Pattern.compile("[\\[\\]]");
 
-  /** A host with an optional port. A number alone is no host, but a port that was split off. */
+  /**
+   * Matches a host with an optional port. A bare number does not match, because it is a port that
+   * was separated from its host by mistake.
+   */
   private static final Pattern ADDRESS = Pattern.compile("(?!\\d+$)(\\w[\\w.-]*|\\[.+])(:\\d+)?/?");
 
-  /** What {@link Endpoint#parse} reads, or refuses without showing a password. */
+  /**
+   * Detects text to pass to {@link Endpoint#parse} unchanged. That includes text with an {@code @},
+   * which that method rejects without showing the password.
+   */
   private static final Pattern URL = Pattern.compile("(?i)^unixs?:|://|@");
 
   /**
-   * Returns the endpoints, which have no duplicates and all have the same scheme.
+   * Parses the endpoints, and checks that they have no duplicates and all have the same scheme.
    *
-   * @param texts each with any number of endpoints
-   * @param isSecure whether the scheme is https if no endpoint has one
+   * @param texts strings that each contain any number of endpoints
+   * @param isSecure whether to use https if no endpoint has a scheme
    */
   static Endpoints parse(Collection<String> texts, boolean isSecure) {
     List<String> urls = new ArrayList<>();
@@ -88,8 +95,8 @@ record Endpoints(List<Endpoint> list, boolean hasScheme) {
   }
 
   /**
-   * Checks that TLS has a name for each endpoint. For a Unix domain socket, it is that of the file,
-   * unless the settings have one for all servers.
+   * Checks that each endpoint has a server name that TLS can use. For a Unix domain socket, the
+   * server name is the file name, unless the TLS settings have a {@code serverName}.
    */
   static void checkNames(List<Endpoint> endpoints, @Nullable Tls tls) {
     if (tls != null && tls.hasServerName()) {

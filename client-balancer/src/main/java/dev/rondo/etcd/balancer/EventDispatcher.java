@@ -12,13 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the application's listeners of the events of a connection, one at a time and in order.
+ * Delivers connection events to the application's listeners. Each listener receives the events one
+ * at a time and in order.
  */
 final class EventDispatcher {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   /**
-   * If more events than this are waiting, the listener is stuck, and further events are dropped.
+   * Limits the number of queued events for each listener. A listener with this many is assumed to
+   * be stuck, and further events for it are dropped.
    */
   private static final int MAX_WAITING = 10_000;
 
@@ -40,7 +42,9 @@ final class EventDispatcher {
     queues.forEach(queue -> queue.add(event));
   }
 
-  /** The events that wait for one listener, so that it does not delay the others. */
+  /**
+   * The event queue of one listener. Separate queues keep a slow listener from delaying the others.
+   */
   private final class ListenerQueue {
     private final ConnectionListener listener;
     private final SerialExecutor callbacks;

@@ -58,8 +58,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects to a cluster over a gRPC channel. Owns the channel, its threads and the discovery of
- * endpoints, and closes them.
+ * Implements {@link Connection} on top of a gRPC channel. This class creates and wires the parts of
+ * a connection, such as the channel, the token source and the endpoint discovery. It closes them,
+ * and the connection's threads, in the right order.
  */
 final class GrpcConnection
     implements Connection,
@@ -86,14 +87,19 @@ final class GrpcConnection
   private final OutageLog outages;
   private final LatestValue<List<KnownMember>> members = new LatestValue<>();
 
-  /** Completes at the next change of the endpoints or the calls in flight, or at the close. */
+  /**
+   * Wakes up the threads in {@link #await}. The future is completed and replaced when the state of
+   * an endpoint changes, when the last call finishes during a close, and when the connection is
+   * closed.
+   */
   private final AtomicReference<CompletableFuture<Void>> changed =
       new AtomicReference<>(new CompletableFuture<>());
 
   /**
-   * Starts a connection.
+   * Creates the connection, and starts connecting in the background.
    *
-   * @param scheduler closed with the connection; the caller closes them if this constructor throws
+   * @param scheduler is closed with the connection. If this constructor throws, the caller must
+   *     close the scheduler.
    */
   GrpcConnection(
       ConnectionSettings settings,
@@ -156,7 +162,8 @@ final class GrpcConnection
     this.discovery = new Discovery(source, dns, calls, this::block, channel, events::dispatch);
     channel.start();
     discovery.start();
-    if (settings.environment() == null) { // all runs of a simulation are alike, also the first
+    // skip in simulations, so that the first run equals later runs
+    if (settings.environment() == null) {
       FailsafeRetry.warmUp(this::block, scheduler);
     }
     credentials.startReloading();
@@ -183,7 +190,8 @@ final class GrpcConnection
   }
 
   /**
-   * Runs a task that may block, such as a lookup or reading a file. Does nothing after the close.
+   * Runs a task that may block, such as a DNS lookup or a file read, on a background thread. Does
+   * nothing if the connection is closed.
    */
   private void block(Runnable task) {
     if (!inFlight.isClosed()) {
@@ -320,7 +328,8 @@ final class GrpcConnection
   private boolean await(long start, Duration timeout, Supplier<Boolean> condition) {
     try {
       while (true) {
-        Future<?> change = Objects.requireNonNull(changed.get()); // first, so that none is missed
+        // read before the check, to miss no change
+        Future<?> change = Objects.requireNonNull(changed.get());
         if (condition.get()) {
           return true;
         }
@@ -356,25 +365,28 @@ final class GrpcConnection
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
     if (tokens != null) {
-      tokens.close(); // first, or a login in flight would be logged as failed
+      tokens.close(); // before the channel, or a login in flight would be logged as failed
     }
     channel.close();
     dns.close();
     inFlight.endRetries();
-    if (!inFlight.isIdle()) { // gRPC ends them, unless its event loops have ended
+    if (!inFlight.isIdle()) { // gRPC fails these calls, unless its event loops have terminated
       scheduler.executeBlocking(channel::endLeftoverCalls);
     }
-    scheduler.close(); // callers are still notified of calls that end now
+    scheduler.close(); // calls that fail after this point still notify their callers
   }
 
-  /** Comes first, because a release may still have to start a call. */
+  /**
+   * Waits for locks and leases that are being released. This must happen before the connection
+   * starts to reject new calls, because a release may not have sent its request yet.
+   */
   private void awaitReleases(Duration timeout) {
     if (!inFlight.isClosing() && reachability.isConnected()) {
       scheduler.closeWait().awaitTracked(timeout);
     }
   }
 
-  /** Returns the shared objects, always in the same order. */
+  /** Returns the shared objects in a deterministic order. */
   private List<Object> sharedObjects() {
     return shared.values().stream()
         .sorted(Comparator.comparing(each -> each.getClass().getName()))
@@ -403,7 +415,7 @@ final class GrpcConnection
     try {
       return await(start, timeout, () -> inFlight.isClosed() || inFlight.isIdle());
     } finally {
-      close(); // also when the caller was interrupted
+      close(); // even if the caller was interrupted
     }
   }
 
@@ -416,7 +428,8 @@ final class GrpcConnection
   public void onChange() {
     signal();
     discovery.onChange();
-    scheduler.after(Duration.ZERO, outages::update); // not after the close, which is no outage
+    // timers do not fire after the close, which is not an outage
+    scheduler.after(Duration.ZERO, outages::update);
   }
 
   @Override

@@ -9,21 +9,25 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Controls how a connection follows the member list of its cluster.
+ * Settings for keeping a connection's endpoints in sync with the cluster's member list. Pass them
+ * to {@link ConnectionBuilder#followMembers}, for example as {@code
+ * followMembers(MemberSync.DEFAULT)}. Immutable.
  *
- * <p>The list is read when the connection is built, then after each interval, and every 5 seconds
- * while an endpoint is disconnected (after each interval if that is shorter). The connection uses
- * all client URLs that started voting members advertise with the scheme of the connection. If there
- * are none, or if the list cannot be read, the endpoints do not change. The member list of another
- * cluster is refused.
+ * <p>The client reads the member list when the connection is built, and then at the configured
+ * interval. While an endpoint is disconnected, it reads the list every 5 s, or at the configured
+ * interval if that is shorter. The client uses the advertised client URLs of all voting members
+ * that have started, provided that the URLs have the connection's scheme. If there are no such
+ * URLs, or if the list cannot be read, the endpoints do not change. The client rejects a member
+ * list that comes from another cluster.
  *
- * <p>The endpoints that the connection was built with are used as well while no endpoint of the
- * member list is connected. They are removed once one is, so that no member gets two shares of the
- * calls under two names.
+ * <p>While no endpoint from the member list is connected, the client also uses the endpoints that
+ * the connection was built with. It removes them once an endpoint from the member list is
+ * connected, so that a member with two addresses does not get a double share of the calls.
  *
- * <p>Advertised URLs that refer to the local machine (loopback or wildcard addresses) are ignored,
- * unless the connection was built with such endpoints. etcd advertises {@code
- * http://localhost:2379} by default, and another cluster may listen there.
+ * <p>The client ignores advertised URLs that refer to the local machine (loopback or wildcard
+ * addresses), unless the connection was built with local endpoints. The reason is that etcd
+ * advertises {@code http://localhost:2379} by default, and a different cluster may be listening at
+ * that address on the client's machine.
  */
 public final class MemberSync {
   /** Reads the member list once a minute, and uses the URLs as they are advertised. */
@@ -40,7 +44,7 @@ public final class MemberSync {
     this.mapping = builder.mapping;
   }
 
-  /** Returns a builder that starts with {@link #DEFAULT}. */
+  /** Returns a builder that starts with the settings of {@link #DEFAULT}. */
   public static Builder builder() {
     return new Builder();
   }
@@ -55,7 +59,7 @@ public final class MemberSync {
     return "MemberSync[interval=" + DurationText.of(interval) + "]";
   }
 
-  /** Builds a {@link MemberSync}. Not safe for use by many threads. */
+  /** Builds a {@link MemberSync}. Not thread-safe. */
   public static final class Builder {
     private Duration interval = Duration.ofMinutes(1);
     private Function<String, Optional<String>> mapping = Optional::of;
@@ -83,11 +87,11 @@ public final class MemberSync {
     }
 
     /**
-     * Replaces the advertised URLs, for clients that reach the members at other addresses, for
-     * example through NAT.
+     * Sets a function that translates the advertised URLs. Use it if the client reaches the members
+     * at other addresses, for example through NAT.
      *
-     * @param mapping takes an advertised URL, and returns the URL to use, or empty to ignore the
-     *     endpoint; is called on the connection's executor, and must not block
+     * @param mapping takes an advertised URL, and returns the URL to use, or empty to ignore that
+     *     URL. It is called on the connection's executor, and must not block.
      */
     public Builder mapping(Function<String, Optional<String>> mapping) {
       this.mapping = requireNonNull(mapping, "mapping");

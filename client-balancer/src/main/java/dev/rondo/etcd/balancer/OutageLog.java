@@ -10,15 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the begin and the end of an outage, in which no endpoint can be reached. Confined to the
- * connection's scheduler.
+ * Logs the start and the end of an outage, which is a period in which no endpoint can be reached.
+ * Used only on the connection's scheduler thread.
  */
 final class OutageLog {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   /**
-   * So long without a connection is an outage too. At silent endpoints, some attempt is always
-   * under way.
+   * Limits how long the client can be without any connection before an outage is logged. Normally
+   * an outage starts when all connection attempts have failed. That may never happen if the
+   * endpoints do not respond at all, because some attempt is then always in progress.
    */
   private static final Duration MAX_WAIT = Duration.ofMillis(2_500);
 

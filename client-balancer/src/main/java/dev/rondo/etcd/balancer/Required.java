@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a setting is present. Most come from variables, which may not be set. */
+/**
+ * Checks that a builder setting is present. The error messages mention environment variables and
+ * properties, because a missing setting usually comes from one that is not set.
+ */
 final class Required {
   private static final String HINT = " (is its environment variable or property set?)";
 
@@ -15,7 +18,7 @@ final class Required {
     return Objects.requireNonNull(value, () -> name + " must not be null" + HINT);
   }
 
-  /** Returns the text without white space around it and a byte order mark before it. */
+  /** Returns the text without surrounding white space and without a leading byte order mark. */
   static String text(String name, String text) {
     return FileText.strip(value(name, text));
   }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings for all endpoints of a connection: which servers to trust, and which client
- * certificate to present.
+ * certificate to present for mutual TLS (mTLS). Pass them to {@link ConnectionBuilder#tls}.
+ * Immutable.
  *
  * <pre>{@code
  * Tls tls = Tls.builder()
@@ -37,20 +38,22 @@ import org.jspecify.annotations.Nullable;
  *     .build();
  * }</pre>
  *
- * <p>The builder reads files immediately, and its methods throw if a file cannot be used. While a
- * connection is open, it checks the files for changes every {@link Builder#reloadEvery 10 s}. New
- * connections to endpoints use the changed files, and existing ones are replaced one by one without
- * failing a call. If files cannot be read or do not match, such as a new certificate with the key
- * of the old one, the previous credentials stay in use. This is logged once as a warning, and the
- * files are checked again.
+ * <p>The builder reads files immediately, and its methods throw if a file cannot be used. An open
+ * connection checks the files for changes {@linkplain Builder#reloadEvery every 10 s} by default.
+ * After a change, the client uses the new files for new TCP connections, and replaces the existing
+ * TCP connections one by one without failing any call. The changed files may be unreadable or may
+ * not match, for example if the certificate is new but the key is still the old one. In that case,
+ * the client keeps the previous credentials, logs one warning, and continues to check the files.
  *
- * <p>If a password does not open its file, it is tried without line ends after it and a byte order
- * mark before it. So it may be the whole contents of another file.
+ * <p>You can pass the untrimmed contents of a password file as a password. If a password does not
+ * open its key or store, the client tries again without trailing line breaks and without a leading
+ * byte order mark.
  *
- * <p>The certificate of each endpoint is verified against the host in its URL, unless {@link
- * Builder#serverName} sets one name for all. {@link DnsSrv} has stricter rules for SRV targets
- * outside its domain. A name with an underscore must be in the certificate exactly, not as a
- * wildcard, and does not work with {@link Builder#sslContext} or {@link Builder#nettyContext}.
+ * <p>Each endpoint's certificate is verified against the host in the endpoint's URL, unless {@link
+ * Builder#serverName} sets one name for all endpoints. {@link DnsSrv} has stricter rules for SRV
+ * targets outside its domain. A host name that contains an underscore must appear literally in the
+ * certificate, because wildcards do not match it. Such host names do not work with {@link
+ * Builder#sslContext} or {@link Builder#nettyContext}.
  */
 public final class Tls {
   private static final Tls SYSTEM = builder().build();
@@ -76,7 +79,7 @@ public final class Tls {
     return SYSTEM;
   }
 
-  /** Returns a builder that starts with {@link #system}. */
+  /** Returns a builder that starts with the settings of {@link #system}. */
   public static Builder builder() {
     return new Builder();
   }
@@ -91,7 +94,10 @@ public final class Tls {
     return identity;
   }
 
-  /** Returns whether all servers are verified against one name instead of their own. */
+  /**
+   * Returns whether all servers are verified against one configured name, instead of their own host
+   * names.
+   */
   boolean hasServerName() {
     return serverName != null;
   }
@@ -102,7 +108,7 @@ public final class Tls {
     return hasFiles && !reloadEvery.isZero() ? Optional.of(reloadEvery) : Optional.empty();
   }
 
-  /** Creates credentials from the current settings. Files are not read again. */
+  /** Creates credentials from these settings, using the file contents that the builder has read. */
   CredentialBundle bundle() {
     if (nettyContext != null) {
       return CredentialBundle.tls(nettyContext.context(), serverName);
@@ -116,7 +122,7 @@ public final class Tls {
         serverName);
   }
 
-  /** Shows neither keys nor certificates. */
+  /** Returns a summary of the settings that contains no keys or certificates. */
   @Override
   public String toString() {
     return "Tls[" + describeCredentials() + ", serverName=" + serverName + "]";
@@ -130,7 +136,7 @@ public final class Tls {
     return "trust=" + trust + ", identity=" + (identity != null);
   }
 
-  /** Builds {@link Tls} settings. Not safe for use by many threads. */
+  /** Builds {@link Tls} settings. Not thread-safe. */
   public static final class Builder {
     private static final Duration SHORTEST_RELOAD = Duration.ofMillis(100);
     private static final Pattern HOST_NAME = Pattern.compile("[\\p{L}\\p{M}\\p{N}._-]+");
@@ -158,11 +164,13 @@ public final class Tls {
     }
 
     /**
-     * Trusts only the certificates in {@code files}. The last call of {@code trust} or {@link
-     * #trustStore} counts; a warning names the files of an earlier one.
+     * Trusts only the certificates in {@code files}, instead of the JDK's trust store. If you call
+     * {@code trust} or {@link #trustStore} more than once, only the last call counts, and the
+     * client logs a warning that lists the replaced files.
      *
-     * @param files at least one; each with one or more certificates in PEM, DER or PKCS#7 form
-     * @throws IllegalArgumentException if a file cannot be read or has no certificate
+     * @param files at least one file, each with one or more certificates in PEM, DER or PKCS#7
+     *     format
+     * @throws IllegalArgumentException if a file cannot be read or contains no certificate
      */
     public Builder trust(Path... files) {
       requireNonNull(files, "files");
@@ -186,13 +194,13 @@ public final class Tls {
     }
 
     /**
-     * Trusts only the certificates that are marked as trusted in {@code file}, instead of those of
-     * an earlier call or of {@link #trust(Path...)}.
+     * Trusts only the certificates that are marked as trusted in a PKCS#12 trust store. They
+     * replace the certificates from any earlier call of this method or of {@link #trust(Path...)}.
      *
      * @param file a PKCS#12 file, as created by {@code keytool -importcert}
-     * @param password the password of the file; copied, and kept to reload the file
-     * @throws IllegalArgumentException if the file or the password is wrong, or if no certificate
-     *     in it is marked as trusted
+     * @param password the file's password. The client keeps a copy in order to reload the file.
+     * @throws IllegalArgumentException if the file cannot be read, the password is wrong, or the
+     *     file contains no trusted certificate
      */
     public Builder trustStore(Path file, char[] password) {
       var own = new FilePassword(Required.value("the password of trustStore", password));
@@ -203,12 +211,13 @@ public final class Tls {
     }
 
     /**
-     * Presents this client certificate to servers.
+     * Sets the client certificate for mutual TLS.
      *
-     * @param chain the client certificate and those that signed it, in any order, in PEM, DER or
-     *     PKCS#7 form
-     * @param key PEM with its private key, not encrypted: {@code BEGIN PRIVATE KEY}, {@code BEGIN
-     *     RSA PRIVATE KEY} or {@code BEGIN EC PRIVATE KEY}; may be the same file
+     * @param chain a file with the client certificate and its issuer certificates, in any order, in
+     *     PEM, DER or PKCS#7 format
+     * @param key a PEM file with the unencrypted private key: {@code BEGIN PRIVATE KEY}, {@code
+     *     BEGIN RSA PRIVATE KEY} or {@code BEGIN EC PRIVATE KEY}. It may be the same file as {@code
+     *     chain}.
      * @throws IllegalArgumentException if a file cannot be read, or if the key does not match the
      *     certificate
      */
@@ -217,13 +226,14 @@ public final class Tls {
     }
 
     /**
-     * Presents this client certificate, whose key is encrypted, to servers.
+     * Sets the client certificate for mutual TLS, with an encrypted private key.
      *
-     * @param chain the client certificate and those that signed it, in any order, in PEM, DER or
-     *     PKCS#7 form
-     * @param key PEM with its private key as {@code BEGIN ENCRYPTED PRIVATE KEY}, or in a form that
-     *     needs no password
-     * @param keyPassword the password of the key, in ASCII; copied, and kept to reload the files
+     * @param chain a file with the client certificate and its issuer certificates, in any order, in
+     *     PEM, DER or PKCS#7 format
+     * @param key a PEM file with the private key, either as {@code BEGIN ENCRYPTED PRIVATE KEY} or
+     *     unencrypted
+     * @param keyPassword the key's password, in ASCII. The client keeps a copy in order to reload
+     *     the files.
      * @throws IllegalArgumentException if a file cannot be read, the password is wrong, or the key
      *     does not match the certificate
      */
@@ -237,12 +247,13 @@ public final class Tls {
     }
 
     /**
-     * Presents the client certificate in {@code file} to servers.
+     * Sets the client certificate for mutual TLS from a PKCS#12 key store.
      *
      * @param file a PKCS#12 file with exactly one private key and its certificate chain
-     * @param password the password of the file and of the key; copied, and kept to reload the file
-     * @throws IllegalArgumentException if the file or the password is wrong, or if the file does
-     *     not have exactly one key
+     * @param password the password of both the file and the key. The client keeps a copy in order
+     *     to reload the file.
+     * @throws IllegalArgumentException if the file cannot be read, the password is wrong, or the
+     *     file does not contain exactly one key
      */
     public Builder keyStore(Path file, char[] password) {
       var own = new FilePassword(Required.value("the password of keyStore", password));
@@ -254,9 +265,10 @@ public final class Tls {
     }
 
     /**
-     * Uses this JDK context for trust, client certificate, protocols and cipher suites. Host names
-     * are still verified. The connection does not reload anything: the owner of the context
-     * controls changes within it and how long TLS sessions can be resumed.
+     * Uses your own JDK {@code SSLContext} for the trusted certificates, the client certificate,
+     * the protocols and the cipher suites. The client still verifies host names. It does not reload
+     * anything, so you are responsible for updating the context's certificates and for limiting how
+     * long its TLS sessions can be resumed.
      *
      * @param context an initialized context; cannot be combined with other trust or identity
      *     settings
@@ -267,8 +279,8 @@ public final class Tls {
     }
 
     /**
-     * Uses this Netty context as {@link #sslContext} uses one of the JDK. Host names are verified,
-     * unless the trust manager of the context leaves that out.
+     * Uses your own Netty context, in the same way as {@link #sslContext} uses a JDK context. Host
+     * names are verified, unless the context's trust manager skips that check.
      *
      * @param context cannot be combined with {@link #sslContext}, trust or identity settings
      */
@@ -278,11 +290,11 @@ public final class Tls {
     }
 
     /**
-     * Verifies the certificates of all endpoints against this name instead of the host in each URL.
-     * Requests use the name as their authority.
+     * Verifies the certificates of all endpoints against this name, instead of the host in each
+     * URL. The name also becomes the HTTP/2 authority of all requests.
      *
      * @param name a host name or an IP address from the servers' certificates, without a port
-     * @throws IllegalArgumentException if it is neither
+     * @throws IllegalArgumentException if {@code name} is neither a host name nor an IP address
      */
     public Builder serverName(String name) {
       String host = Required.text("serverName", name);
@@ -316,8 +328,8 @@ public final class Tls {
     /**
      * Returns the settings.
      *
-     * @throws IllegalStateException if there is an {@link #sslContext} or a {@link #nettyContext}
-     *     as well as other trust or identity settings
+     * @throws IllegalStateException if {@link #sslContext} and {@link #nettyContext} are combined
+     *     with each other, or with trust or identity settings
      */
     public Tls build() {
       if (nettyContext != null && (context != null || trusted != null || identity != null)) {

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** How Rondo names itself to servers. gRPC adds its own name after it. */
+/** Builds the user agent that Rondo sends to servers. gRPC appends its own name and version. */
 final class UserAgent {
   static final String RONDO = "rondo/" + version();
 
   private UserAgent() {}
 
-  /** Returns the user agent with the name of an application before Rondo's. */
+  /** Returns a user agent that has the application's name in front of Rondo's name. */
   static String of(String application) {
     if (!application.matches("\\p{Print}+")) {
       throw new IllegalArgumentException("userAgent must have only printable ASCII characters");
@@ -19,7 +19,10 @@ final class UserAgent {
     return application + " " + RONDO;
   }
 
-  /** Reads a resource, because a jar that bundles Rondo does not keep its manifest. */
+  /**
+   * Reads Rondo's version from a resource instead of the jar manifest, because the manifest is lost
+   * when Rondo is bundled into another jar.
+   */
   private static String version() {
     try (InputStream file = UserAgent.class.getResourceAsStream("version.txt")) {
       return file == null ? "unknown" : new String(file.readAllBytes(), US_ASCII).strip();

@@ -4,8 +4,8 @@ import dev.rondo.etcd.balancer.login.Account;
 import java.util.function.Supplier;
 
 /**
- * The name and the password of a user, for {@link ConnectionBuilder#userFrom(Supplier)}. Immutable.
- * {@code toString} shows neither.
+ * A user name and a password, as returned by the supplier of {@link
+ * ConnectionBuilder#userFrom(Supplier)}. Immutable. {@code toString} hides both values.
  */
 public final class UserPassword {
   private final Account account;
@@ -15,26 +15,26 @@ public final class UserPassword {
   }
 
   /**
-   * Returns this name with a copy of the password.
+   * Returns credentials with this user name and a copy of the password.
    *
-   * @throws IllegalArgumentException if one of them is empty
+   * @throws IllegalArgumentException if the name or the password is empty
    */
   public static UserPassword of(String user, char[] password) {
     return new UserPassword(
         Account.of(Required.value("user", user), Required.value("password", password)));
   }
 
-  /** Returns this name and password; see {@link #of(String, char[])}. */
+  /** Returns credentials with this user name and password; see {@link #of(String, char[])}. */
   public static UserPassword of(String user, String password) {
     return of(user, Required.value("password", password).toCharArray());
   }
 
-  /** Returns a copy for one login, which erases it. */
+  /** Returns a copy of the credentials for one login. The login erases the copy after use. */
   Account toAccount() {
     return account.copy();
   }
 
-  /** Returns neither the name nor the password. */
+  /** Returns a fixed text that contains neither the name nor the password. */
   @Override
   public String toString() {
     return "UserPassword[hidden]";

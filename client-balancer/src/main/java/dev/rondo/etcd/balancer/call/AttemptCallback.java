@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import org.jspecify.annotations.Nullable;
 
-/** Is called once with the response or the failure of an attempt. */
+/** Receives the result of one attempt. It is called once, with either a response or a failure. */
 @FunctionalInterface
 interface AttemptCallback<R> {
   void ended(@Nullable R response, @Nullable AttemptFailure failure);

@@ -19,21 +19,25 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure of one attempt, derived from its gRPC status and from what the attempt recorded. Has
- * no stack trace, because that would only show gRPC's threads.
+ * Describes why one attempt has failed, based on its gRPC status and on how far its request got.
+ * {@link RetryRules} uses it to decide on a retry, and {@link CallFailure} to build the caller's
+ * exception. It has no stack trace, because a stack trace would only show gRPC's threads.
  */
 final class AttemptFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Where an attempt has failed. Only in the last case may a server have processed it. */
+  /**
+   * The stage at which an attempt has failed. A server can have processed the request only if the
+   * stage is {@link #SERVER}.
+   */
   private enum Stage {
-    /** There was no token. */
+    /** The request was not sent, because no authentication token was available. */
     LOGIN,
-    /** It has waited for a stream until its deadline. */
+    /** The request waited for a free HTTP/2 stream until its deadline. */
     QUEUE,
-    /** It was not sent, or the server has refused its stream. */
+    /** The request was not sent, or the server refused its HTTP/2 stream. */
     TRANSPORT,
-    /** The member does not know its token, which another attempt may use again. */
+    /** The member did not know the token, but the client keeps the token for another attempt. */
     UNKNOWN_TOKEN,
     SERVER
   }
@@ -72,7 +76,8 @@ final class AttemptFailure extends RuntimeException {
               + " streams on a connection, and none was free";
       return new AttemptFailure(Code.DEADLINE_EXCEEDED, source.member(), Stage.QUEUE, detail, null);
     }
-    // an evicted attempt ends as cancelled, but the reason for the eviction says more
+    // If the client evicted the attempt from a faulty member, gRPC reports CANCELLED. Report the
+    // more informative reason for the eviction instead.
     Status leaving = attempt.evictionReason();
     Status status =
         leaving != null && ended.getCode() == Status.Code.CANCELLED
@@ -86,7 +91,10 @@ final class AttemptFailure extends RuntimeException {
         status.getCause());
   }
 
-  /** Returns the failure of an attempt that had a single request. */
+  /**
+   * Returns the failure of a unary attempt. The request is needed to tell whether a "message too
+   * large" error refers to the request or to the response.
+   */
   static AttemptFailure of(Status ended, CallAttempt attempt, Object request) {
     AttemptFailure failure = of(ended, attempt);
     return failure.code == Code.REQUEST_TOO_LARGE
@@ -97,10 +105,11 @@ final class AttemptFailure extends RuntimeException {
   }
 
   /**
-   * There was no token, so no attempt was made.
+   * Returns the failure for an attempt that was not made because the wait for a token failed.
    *
-   * @param failure of the future for the token
-   * @param cancelled the detail if the login did not fail, but the future was cancelled
+   * @param failure the exception of the token's future
+   * @param cancelled the message to use if the future was cancelled, rather than failed by the
+   *     login
    */
   static AttemptFailure ofLogin(Throwable failure, String cancelled) {
     return Login.failure(failure)
@@ -108,19 +117,23 @@ final class AttemptFailure extends RuntimeException {
         .orElseGet(() -> withoutToken(Code.CANCELLED, cancelled));
   }
 
-  /** The login failed, so no attempt was made. */
+  /** Returns the failure for an attempt that was not made because the login failed. */
   static AttemptFailure loginFailure(EtcdException login) {
-    // only this login has timed out: the next one may succeed before the call's deadline
+    // A login timeout is not the call's timeout: the next login may succeed before the call's
+    // deadline.
     Code code = login.code() == Code.DEADLINE_EXCEEDED ? Code.UNAVAILABLE : login.code();
     return new AttemptFailure(code, null, Stage.LOGIN, "not logged in: " + login.reason(), login);
   }
 
-  /** The call ended before there was a token, so no attempt was made. */
+  /** Returns the failure for a call that timed out or was cancelled while it waited for a token. */
   static AttemptFailure withoutToken(Code code, String detail) {
     return new AttemptFailure(code, null, Stage.LOGIN, detail, null);
   }
 
-  /** After a cancellation or a timeout on this side, headers may still be queued for sending. */
+  /**
+   * Determines how far the request got. If the client cancelled a started attempt or timed it out,
+   * its headers may still be queued for sending, so the request may yet reach the server.
+   */
   private static Stage stage(Status status, CallAttempt attempt) {
     boolean endedHere =
         status.getCode() == Status.Code.CANCELLED
@@ -145,12 +158,15 @@ final class AttemptFailure extends RuntimeException {
       case CANCELLED -> cancelledCode(description);
       case RESOURCE_EXHAUSTED -> exhaustedCode(description);
       case UNKNOWN -> unknownCode(status, description);
-      case UNAVAILABLE -> code; // also a proxy's 502, 503, 504 or 429
+      case UNAVAILABLE -> code; // includes HTTP 502, 503, 504 and 429 from a proxy
       default -> FailureReason.isForeignAnswer(description) ? Code.NOT_ETCD : code;
     };
   }
 
-  /** An error from the server has no cause. If there is one, the connection broke. */
+  /**
+   * Classifies gRPC's status {@code UNKNOWN}. An error that a server has sent never has a cause, so
+   * an {@code IOException} as the cause means that the TCP connection broke.
+   */
   private static Code unknownCode(Status status, String description) {
     if (status.getCause() instanceof IOException
         || FailureReason.isDisconnect(description)
@@ -158,12 +174,15 @@ final class AttemptFailure extends RuntimeException {
       return Code.UNAVAILABLE;
     }
     if (description.startsWith("HTTP status code 413")) {
-      return Code.REQUEST_TOO_LARGE; // for a proxy
+      return Code.REQUEST_TOO_LARGE; // a proxy's size limit was exceeded
     }
     return FailureReason.isForeignAnswer(description) ? Code.NOT_ETCD : Code.UNKNOWN;
   }
 
-  /** Servers refuse very large requests before etcd sees them, with the messages of Go's gRPC. */
+  /**
+   * Classifies gRPC's status {@code RESOURCE_EXHAUSTED}. The server's gRPC library rejects a very
+   * large request before etcd sees it, so that error has grpc-go's text instead of etcd's.
+   */
   private static Code exhaustedCode(String description) {
     if (description.startsWith("grpc: received message larger than max")) {
       return Code.REQUEST_TOO_LARGE;
@@ -174,7 +193,10 @@ final class AttemptFailure extends RuntimeException {
     return description.contains("GOAWAY") ? Code.UNAVAILABLE : Code.RESOURCE_EXHAUSTED;
   }
 
-  /** If this client did not cancel the call, the server or a proxy did. */
+  /**
+   * Classifies gRPC's status {@code CANCELLED}. {@code RST_STREAM} means that the server or a proxy
+   * cancelled the call, not this client.
+   */
   private static Code cancelledCode(String description) {
     if (description.equals(GuardedCall.UNREADABLE)) {
       return Code.MALFORMED_RESPONSE;
@@ -182,13 +204,14 @@ final class AttemptFailure extends RuntimeException {
     return description.startsWith("RST_STREAM") ? Code.UNAVAILABLE : Code.CANCELLED;
   }
 
-  /** Returns this refusal as that of a token which is still worth trying. */
+  /** Returns a copy of this token rejection that allows a retry with the same token. */
   AttemptFailure asUnknownToken() {
     return new AttemptFailure(code, member, Stage.UNKNOWN_TOKEN, detail, getCause());
   }
 
   /**
-   * Whether etcd has denied a permission. A proxy's refusal has the same code, but another text.
+   * Returns whether etcd itself has denied a permission. A rejection by a proxy has the same code,
+   * but a different text.
    */
   boolean isDeniedByEtcd() {
     return code == Code.PERMISSION_DENIED && detail.contains("etcdserver: permission denied");
@@ -216,12 +239,15 @@ final class AttemptFailure extends RuntimeException {
     return stage == Stage.LOGIN;
   }
 
-  /** Whether the attempt, or the login before it, ended because all endpoints are misconfigured. */
+  /**
+   * Returns whether the attempt, or the login before it, failed because all endpoints are
+   * misconfigured.
+   */
   boolean isMisconfigured() {
     return getCause() instanceof MisconfigurationException;
   }
 
-  /** Whether the attempt has waited for a stream until its deadline. */
+  /** Returns whether the attempt timed out while it waited for a free HTTP/2 stream. */
   boolean isQueued() {
     return stage == Stage.QUEUE;
   }
@@ -231,7 +257,7 @@ final class AttemptFailure extends RuntimeException {
     return isUnprocessed() ? WriteOutcome.NOT_APPLIED : AmbiguousErrors.outcome(code, request);
   }
 
-  /** Returns what happened, without the endpoint. */
+  /** Returns the error message without the endpoint. */
   String detail() {
     return detail;
   }

@@ -32,12 +32,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the attempts of one unary call, and records how they fail.
+ * Sends the attempts of one unary call, holds the call's deadline, and records the failed attempts.
+ * {@link UnaryCall} and {@link RetrySequence} decide when to make an attempt.
  *
- * <p>Attempts are made one after the other, so only one thread writes at a time. Any thread may
- * read and cancel.
+ * <p>Attempts are made one after the other, so only one thread modifies the state at a time. Any
+ * thread may read the state or cancel the call.
  */
 final class AttemptSender<Q, R> {
+  /**
+   * Limits how long a login waits at an unresponsive member if no other member is available. The
+   * limit is long because a new login may reach the same busy member, which would then hash the
+   * password twice.
+   */
   private static final Duration LONE_LOGIN_PATIENCE = Duration.ofSeconds(30);
 
   private final GrpcCalls calls;
@@ -47,19 +53,19 @@ final class AttemptSender<Q, R> {
   private final Deadline deadline;
   private final RestoreDetector.StorePosition startPosition;
   private volatile @Nullable ClientCall<Q, R> current; // null between two attempts
-  private volatile @Nullable CallAttempt currentAttempt; // likewise
-  private volatile @Nullable ObservedAttempt observed; // the latest; null without observers
+  private volatile @Nullable CallAttempt currentAttempt; // null between two attempts
+  private volatile @Nullable ObservedAttempt observed; // latest attempt; null without observers
   private volatile int attempts;
-  private volatile int losses; // attempts that were taken for lost
+  private volatile int losses; // attempts that the cluster seemed to have lost; see PendingWrite
   private volatile int evictions;
   private volatile FailedAttempts failures = FailedAttempts.NONE;
-  private volatile @Nullable Predicate<Code> retryLimit; // null until a failure has counted
+  private volatile @Nullable Predicate<Code> retryLimit; // created by the first counted failure
   private volatile boolean isRetryLimitReached;
 
   /**
-   * Starts the deadline of a call.
+   * Creates the sender for one call. The call's timeout starts here.
    *
-   * @param result done once the caller needs no further attempt
+   * @param result the caller's future. Once it is done, no further attempts are made.
    */
   AttemptSender(GrpcCalls calls, Rpc<Q, R> rpc, Q request, Future<?> result) {
     this.calls = calls;
@@ -70,7 +76,9 @@ final class AttemptSender<Q, R> {
     this.startPosition = calls.history().latest();
   }
 
-  /** Makes one attempt, at another endpoint than the avoided ones if there is one. */
+  /**
+   * Makes one attempt. It goes to a member outside {@code avoided} if such a member is available.
+   */
   void send(Set<MemberKey> avoided, @Nullable Token token, AttemptCallback<R> callback) {
     ObservedCall parent = calls.parent();
     if (parent.isOpen()) {
@@ -105,19 +113,23 @@ final class AttemptSender<Q, R> {
     attempt.setUnary(rpc, evictions, read, /* isCopy= */ false);
     attempts = earlier + 1;
     currentAttempt = attempt;
-    if (isGivenUp()) { // the caller may have been told that nothing was sent
+    if (isGivenUp()) { // the caller may already have been told that nothing was sent
       attempt.withdraw();
     }
     ClientCall<Q, R> call = newCall(attempt);
     current = call;
     start(call, attempt, token, read == null ? callback : read);
     if (isGivenUp()) {
-      // between two attempts, cancel() had nothing to cancel
+      // If the caller gave up between two attempts, cancel() found no gRPC call to cancel.
       call.cancel("the caller gave up", null);
     }
   }
 
-  /** Unless the monitor finds another member for it, a login would only be hashed twice. */
+  /**
+   * Returns how long the next attempt may wait at an unresponsive member, or null to use the normal
+   * failover rules. For a login, this time doubles each time that the login is evicted from a
+   * member.
+   */
   private @Nullable Duration patience() {
     return rpc.kind() == Rpc.Idempotency.LOGIN
         ? Duration.ofNanos(Limits.doubled(LONE_LOGIN_PATIENCE.toNanos(), evictions))
@@ -131,7 +143,10 @@ final class AttemptSender<Q, R> {
         && calls.context().channel().hasChoice();
   }
 
-  /** Sends a copy of the read in flight to another member. It does not count as an attempt. */
+  /**
+   * Sends a hedged read, which is a copy of the read in flight, to a member other than {@code
+   * late}. The copy does not count as an attempt.
+   */
   void sendCopy(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ, null, null);
@@ -149,8 +164,8 @@ final class AttemptSender<Q, R> {
       CallAttempt attempt,
       @Nullable Token token,
       AttemptCallback<R> callback) {
-    // A stream of requests stays open until the response: etcd's grpc-proxy drops the responses of
-    // one that has ended.
+    // If the RPC is a streaming one, keep the request stream open until the response arrives,
+    // because etcd's grpc-proxy drops the responses for a half-closed stream.
     boolean isStream = !rpc.method().getType().clientSendsOneMessage();
     ObservedAttempt report = observed;
     AttemptCallback<R> ended = report == null ? callback : report.reporting(attempt, callback);
@@ -159,7 +174,7 @@ final class AttemptSender<Q, R> {
     call.start(
         new ResponseListener(attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
-    call.request(2); // one response, and another one to detect a server that sends too many
+    call.request(2); // ask for a second response to detect a server that sends too many
     call.sendMessage(request);
     if (!isStream) {
       call.halfClose();
@@ -173,7 +188,10 @@ final class AttemptSender<Q, R> {
     return rpc.has(Rpc.Trait.LEARNERS) ? RequiredMember.ANY : RequiredMember.VOTERS;
   }
 
-  /** Returns what decides whether the next attempt counts as lost; null if it never does. */
+  /**
+   * Returns the tracker that detects whether the cluster has lost the next attempt, or null if this
+   * kind of attempt is never considered lost.
+   */
   private @Nullable PendingWrite pendingWrite() {
     if (!rpc.has(Rpc.Trait.LEADER) || calls.pinned() != null) {
       return null;
@@ -192,12 +210,15 @@ final class AttemptSender<Q, R> {
     };
   }
 
-  /** Records the response that ends the call. */
+  /** Records the successful response that completes the call. */
   void succeeded(R response) {
     calls.context().succeeded(rpc, startPosition, rpc.header().apply(response));
   }
 
-  /** Records a response that came second. It counts as a heartbeat, which needs its revision. */
+  /**
+   * Records the slower of the two responses to a hedged read. The caller does not get this
+   * response, but it can stand in for a watch heartbeat, so its revision must be recorded.
+   */
   void discarded(R response) {
     calls.history().observe(startPosition, rpc.header().apply(response), /* isOfQuorum= */ false);
   }
@@ -211,12 +232,20 @@ final class AttemptSender<Q, R> {
     ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(examined()));
   }
 
-  /** Returns the request in its class of {@code client-wire}. */
+  /**
+   * Returns the request as a message class of {@code client-wire}, so that its fields can be
+   * inspected. The jetcd bridge sends requests of other classes.
+   */
   Object examined() {
     return rpc.inWireClass().apply(request);
   }
 
-  /** Counts a failure towards the call's limit, unless this client has brought it about itself. */
+  /**
+   * Counts a failure towards the retry limit of a drop-in call (see {@link
+   * DropInSettings#retryLimit}), and returns the failure. Failures that an ordinary gRPC client
+   * would not have seen do not count: evictions, failed hedged reads, and requests that had a
+   * member but were never processed.
+   */
   private AttemptFailure counted(AttemptFailure failure, CallAttempt attempt) {
     DropInSettings dropIn = calls.dropIn();
     boolean isUnsent = failure.isUnprocessed() && failure.member() != null;
@@ -233,39 +262,51 @@ final class AttemptSender<Q, R> {
   /** Records that the attempt in flight has ended with this outcome. */
   void ended(AttemptFailure failure, WriteOutcome outcome) {
     update(before -> before.with(failure, outcome));
-    // last: whoever sees no attempt in flight also sees its outcome
+    // Clear these last, so that a thread that sees no attempt in flight also sees the outcome.
     currentAttempt = null;
     current = null;
   }
 
-  /** Returns whether an attempt may have been applied. To be called once the call is given up. */
+  /**
+   * Returns whether any attempt may have been applied. Call this method only after the caller has
+   * given up, because it also withdraws an attempt that has not been sent yet.
+   */
   WriteOutcome finalOutcome() {
     return withdraw() ? failures.outcome() : WriteOutcome.UNKNOWN;
   }
 
-  /** Returns whether an attempt may have reached a server. Likewise. */
+  /**
+   * Returns whether any attempt may have reached a server. Call this method only after the caller
+   * has given up, because it also withdraws an attempt that has not been sent yet.
+   */
   boolean wasSent() {
     return !withdraw() || failures.wasSent();
   }
 
-  /** Keeps the attempt in flight from being sent, unless it or an earlier one has been. */
+  /**
+   * Prevents the current attempt from being sent, and returns true. Returns false instead if this
+   * attempt or an earlier attempt may already have been sent.
+   */
   boolean withdrawIfUnsent() {
     return !failures.wasSent() && withdraw();
   }
 
-  /** Returns false if it is too late to keep the attempt in flight from being sent. */
+  /** Prevents the current attempt from being sent. Returns false if it is too late for that. */
   private boolean withdraw() {
     CallAttempt attempt = currentAttempt;
     return attempt == null || attempt.withdraw();
   }
 
-  /** Reports a refusal, which may show a change of the member. */
+  /**
+   * Reports a member's error to the channel, because the error may reveal that the member's state
+   * has changed.
+   */
   private void refused(MemberKey member, Code code) {
     calls.context().channel().refused(member, code);
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER
         && calls.context().reachability().isConnectedBeyond(Set.of(member))) {
       int counted = attempts;
-      attempts = counted - 1; // attempts at learners do not count
+      attempts = counted - 1; // an attempt at a learner does not count
     }
   }
 
@@ -274,12 +315,12 @@ final class AttemptSender<Q, R> {
     failures = change.apply(before);
   }
 
-  /** Records how much time the failed attempts have left to the next one. */
+  /** Records whether the failed attempts have used up most of the call's timeout. */
   void recordTimeLeft() {
     update(before -> before.withTimeLeft(nanosLeft(), calls.timeoutNanos()));
   }
 
-  /** Notifies the connection's listener that another attempt follows {@code failure}. */
+  /** Notifies the connection's listeners that the call is being retried after {@code failure}. */
   void announceRetry(AttemptFailure failure) {
     calls
         .context()
@@ -295,7 +336,10 @@ final class AttemptSender<Q, R> {
     }
   }
 
-  /** Returns whether the caller, its limits and the connection allow another attempt. */
+  /**
+   * Returns whether another attempt is possible: the caller is still waiting, neither the deadline
+   * nor the retry limit has been reached, and the connection is open.
+   */
   boolean mayContinue() {
     return !isGivenUp()
         && !deadline.isExpired()
@@ -319,7 +363,7 @@ final class AttemptSender<Q, R> {
     return failures;
   }
 
-  /** Returns what the caller is told if the call fails now. */
+  /** Returns the call's current state, from which the caller's exception can be built. */
   CallFailure report() {
     AttemptFailure last = failures.last();
     boolean isCutShort =
@@ -344,7 +388,7 @@ final class AttemptSender<Q, R> {
   private final class ResponseListener extends ClientCall.Listener<R> {
     private final CallAttempt attempt;
     private final AttemptCallback<R> callback;
-    private final @Nullable Runnable endOfStream; // null if the request was the only message
+    private final @Nullable Runnable endOfStream; // half-closes a streaming RPC; otherwise null
     private @Nullable R response;
 
     ResponseListener(

@@ -14,10 +14,12 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the attempts of one unary call with a token. It waits for the token, and repeats an attempt
- * with a new one if the server refuses it. That is no retry in the sense of the rules: the endpoint
- * has not failed, and nothing was applied. If the token is {@linkplain SentToken kept}, the call is
- * retried as usual.
+ * Adds authentication to the attempts of one unary call. This class waits until a token is
+ * available, and resends the request with a new token if the server rejects the token.
+ *
+ * <p>Resending with a new token bypasses {@link RetryRules}, because the endpoint has not failed
+ * and nothing was applied. If {@link SentToken} decides to keep the rejected token instead, the
+ * attempt fails and the call is retried in the normal way.
  */
 final class AuthenticatedSender<R> {
   private final GrpcCalls calls;
@@ -92,7 +94,7 @@ final class AuthenticatedSender<R> {
       return;
     }
     sender.ended(refusal, WriteOutcome.NOT_APPLIED);
-    if (renewals.wasNewTokenRefused()) { // a reason to report if the time runs out
+    if (renewals.wasNewTokenRefused()) { // keep as the reason to report if the call times out
       sender.update(failures -> failures.withRetryAfter(refusal));
     }
     sender.announceRetry(refusal);
@@ -114,7 +116,7 @@ final class AuthenticatedSender<R> {
         : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, calls.withReason(late, null));
   }
 
-  /** Ends the wait for a token, if there is one. */
+  /** Stops waiting for a token, if this call is waiting for one. */
   void cancel() {
     Future<?> token = pendingToken;
     if (token != null) {

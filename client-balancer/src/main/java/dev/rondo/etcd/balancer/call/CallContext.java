@@ -13,19 +13,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What all calls over one connection share.
+ * The state and services that all calls on one connection share.
  *
- * @param channel carries the calls
- * @param reachability tells which endpoints are connected, and why others are not
- * @param inFlight all calls and streams that have not ended
- * @param budget limits retries
- * @param history detects restored clusters; belongs to the cluster of the channel
- * @param shared objects of which the connection has one each, by type
- * @param scheduler has the clock, the timers and the connection's own threads
- * @param callbacks runs the application's code
- * @param executors guards the executors of the application
- * @param events is notified of what happens to calls
- * @param observers are notified of each call
+ * @param channel the channel on which calls are sent
+ * @param reachability reports which endpoints are connected, and why the others are not
+ * @param inFlight tracks all unfinished calls and streams
+ * @param budget limits the rate of retries
+ * @param history detects that the cluster was restored from a backup. It belongs to the channel's
+ *     cluster.
+ * @param shared the connection's singleton objects, by type
+ * @param scheduler provides the clock, the timers and the connection's own threads
+ * @param callbacks the default executor for the application's callbacks
+ * @param executors wraps the application's executors so that they cannot lose tasks
+ * @param events receives the connection events that calls cause, such as retries
+ * @param observers the observers that are notified of each call
  */
 public record CallContext(
     EndpointChannel channel,
@@ -40,8 +41,8 @@ public record CallContext(
     Consumer<ConnectionEvent> events,
     CallObservers observers) {
   /**
-   * Updates the shared state after a successful call, with what the header of its response says
-   * about the cluster.
+   * Updates the shared state after a successful call: records the Raft term and the revision from
+   * the response header, and refills the retry budget.
    *
    * @param begun the latest known position of the store when the call began
    */

@@ -17,10 +17,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The details of a failed call, from which the caller's exception is made.
+ * Builds the exception that the caller gets for a failed call. This class chooses the most
+ * informative code and message from the failed attempts and the state of the connection.
  *
- * @param request null for a stream
- * @param isCutShort whether the deadline or an outage has kept the call from another attempt
+ * @param request the request, or null for a stream
+ * @param ifUnknown the advice to append if the outcome is unknown
+ * @param isCutShort whether the deadline or an outage has prevented another attempt
  */
 record CallFailure(
     GrpcCalls calls,
@@ -30,23 +32,30 @@ record CallFailure(
     FailedAttempts failures,
     Advice.UnknownOutcome ifUnknown,
     boolean isCutShort) {
-  /** Returns the failure of a stream, or of a wait for one, which has written nothing. */
+  /**
+   * Returns an instance for a failed stream, or for a failed wait for a stream. Its exceptions
+   * always have the outcome {@code NOT_APPLIED}.
+   */
   static CallFailure ofStream(GrpcCalls calls, String operation, int attempts) {
     return new CallFailure(
         calls, operation, null, attempts, FailedAttempts.NONE, Advice.UnknownOutcome.NONE, false);
   }
 
-  /** Returns the exception for a call that ended with {@code ended}. */
+  /** Returns the exception for a call whose last attempt failed with {@code ended}. */
   EtcdException of(AttemptFailure ended) {
     return withEarlier(describe(ended), ended);
   }
 
-  /** Returns the exception for a call that ended because the connection was closed. */
+  /** Returns the exception for a call that failed because the connection was closed. */
   EtcdException closed() {
     return withEarlier(clientClosed(), null);
   }
 
-  /** Returns the exception for a call whose response was a refusal. */
+  /**
+   * Returns the exception for a call that got a response, but whose result conversion threw {@code
+   * refusal}. If an earlier attempt may have been applied, the returned exception has an unknown
+   * outcome.
+   */
   EtcdException refused(EtcdException refusal) {
     if (failures.outcome() != WriteOutcome.UNKNOWN) {
       return refusal;
@@ -54,7 +63,10 @@ record CallFailure(
     return FailureCodes.withUnknownOutcome(refusal, operation, "was rejected, but ");
   }
 
-  /** Attaches the failures of earlier attempts, except the one that {@code exception} describes. */
+  /**
+   * Adds the failures of earlier attempts as suppressed exceptions, except for {@code told}, which
+   * {@code exception} already describes.
+   */
   private EtcdException withEarlier(EtcdException exception, @Nullable AttemptFailure told) {
     failures.retried().stream()
         .filter(failure -> failure != told)
@@ -76,7 +88,8 @@ record CallFailure(
     if (ended.code() == Code.DEADLINE_EXCEEDED) {
       return timedOut(ended);
     }
-    // An endpoint may be connecting again by now, which ends the outage but changes no reason.
+    // Check isConnected() instead of isOutage(). An endpoint may already be reconnecting, which
+    // makes isOutage() false although the call failed because no endpoint was reachable.
     return ended.member() == null
             && !calls.settings().isWaitForReady()
             && !reachability.isConnected()
@@ -84,7 +97,7 @@ record CallFailure(
         : exception(ended, ended.code(), ended.detail());
   }
 
-  /** The deadline expired during the last attempt. */
+  /** Returns the exception for a call whose deadline expired during its last attempt. */
   private EtcdException timedOut(AttemptFailure ended) {
     String within = " within " + timeoutText();
     if (ended.isQueued()) {
@@ -112,7 +125,10 @@ record CallFailure(
     return DurationText.of(calls.settings().callersTimeout());
   }
 
-  /** The close may catch a retry before it has an endpoint. Then an earlier one is named. */
+  /**
+   * Returns the exception for a closed connection. If the close interrupted a retry that had no
+   * endpoint yet, the exception reports the endpoint of an earlier attempt.
+   */
   private EtcdException clientClosed() {
     AttemptFailure named = failures.last();
     for (AttemptFailure earlier : failures.retried()) {
@@ -134,7 +150,10 @@ record CallFailure(
     return failures.retried().get(failures.retried().size() - 1);
   }
 
-  /** Earlier attempts failed, which says more than the timeout of the last one. */
+  /**
+   * Returns a timeout exception with the code and message of an earlier failure, which is more
+   * informative than the timeout of the last attempt.
+   */
   private EtcdException timedOutAfterFailure() {
     AttemptFailure before = lastRetried();
     String detail = before.detail() + "; gave up retrying after " + timeoutText();
@@ -151,7 +170,10 @@ record CallFailure(
     return exception(failures.last(), Code.UNAVAILABLE, detail, null);
   }
 
-  /** Endpoints are connected, but too late, or the policy has waited for a leader. */
+  /**
+   * Returns the exception for a request that was never sent although endpoints are connected.
+   * Either they connected too late, or the load balancing policy was waiting for a leader.
+   */
   private EtcdException notSent() {
     String timeout = timeoutText();
     if (!calls.context().channel().awaitsLeader()) {
@@ -163,24 +185,30 @@ record CallFailure(
   }
 
   /**
-   * Returns the exception for a call while no endpoint is connected.
+   * Returns the exception for a call that failed because no endpoint is connected.
    *
-   * @param within for the message: how long the call waited, such as {@code " within PT5S"}, or
-   *     empty
+   * @param within the message fragment that says how long the call waited, such as {@code " within
+   *     5 s"}; may be empty
    */
   EtcdException unreachable(String within) {
     Reachability reachability = calls.context().reachability();
     return exception(failures.last(), reachability.code(), reachability.unreachable(within), null);
   }
 
-  /** Returns the exception for a call that did not wait because all endpoints are misconfigured. */
+  /**
+   * Returns the exception for a call that failed without waiting, because all endpoints are
+   * misconfigured.
+   */
   EtcdException misconfigured(AttemptFailure ended) {
     var found = (MisconfigurationException) Objects.requireNonNull(ended.getCause());
     var call = new EtcdException.Call(operation, null, attempts);
     return new MisconfigurationException(found.code(), call, found.reason(), found.getCause());
   }
 
-  /** Returns the exception for the failure of an attempt, with advice if it is a server's. */
+  /**
+   * Returns the exception for a failed attempt. If the attempt had a member, the message includes
+   * the advice for its code.
+   */
   EtcdException exception(AttemptFailure ended, Code code, String detail) {
     if (isCutShort && TokenRefusal.isTokenRefused(code) && calls.hasAcceptedPassword()) {
       return exception(
@@ -225,7 +253,7 @@ record CallFailure(
   }
 
   private String withAdvice(String detail, Code code) {
-    // a proxy's refusal has the same code, but not etcd's text
+    // A rejection by a proxy has the same code but not etcd's text, and gets no permission advice.
     return code == Code.PERMISSION_DENIED && request != null && detail.endsWith("permission denied")
         ? PermissionAdvice.addTo(detail, request, calls.tokens())
         : Advice.addTo(detail, code);

@@ -11,25 +11,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs callbacks on the application's executors. Falls back to the connection's own threads if an
- * executor rejects a task, would run it on the submitting thread, or is shut down before it has run
- * it: {@code shutdownNow()} drops tasks without notice. Safe for use by many threads.
+ * Wraps the application's executors so that every callback runs exactly once. Thread-safe.
+ *
+ * <p>A callback runs on the connection's own threads instead if the executor rejects it, tries to
+ * run it on the submitting thread, or is shut down while the callback is queued. This class detects
+ * a shutdown by polling, because {@code shutdownNow()} drops tasks without notice.
  */
 public final class CallbackExecutors {
+  /** How often to check whether an executor with queued callbacks has been shut down. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
   private final Scheduler scheduler;
   private final Map<Runnable, ExecutorService> queued = new ConcurrentHashMap<>();
   private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
-  /** Starts no timer until a callback waits in an executor. */
+  /** Creates an instance. Polling starts only when a callback is queued in an executor. */
   public CallbackExecutors(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
   /**
-   * Returns an executor that prefers {@code application}. A thread of the connection submits the
-   * tasks, because {@code execute} of a full executor may block.
+   * Returns an executor that runs tasks on {@code application} if possible. The tasks are submitted
+   * from one of the connection's pool threads, because {@code execute} may block if the executor is
+   * full.
    */
   public Executor guard(Executor application) {
     Executor submitter = new SerialExecutor(scheduler.callbacks());
@@ -40,7 +44,7 @@ public final class CallbackExecutors {
     if (isCheckDue.get() || !isCheckDue.compareAndSet(false, true)) {
       return;
     }
-    if (scheduler.isClosed()) { // applications often close the client first, and the executor next
+    if (scheduler.isClosed()) { // applications often close the client before their executor
       scheduler.executeBlocking(this::sleepAndCheck);
     } else {
       scheduler.afterOrAtClose(CHECK_INTERVAL, () -> scheduler.callbacks().execute(this::check));
@@ -70,7 +74,7 @@ public final class CallbackExecutors {
       if (executor.isShutdown() && queued.remove(callback) != null) {
         scheduler.callbacks().execute(callback);
       }
-    } catch (RuntimeException e) { // the executors of Jakarta EE refuse to say
+    } catch (RuntimeException e) { // Jakarta EE's managed executors throw from isShutdown()
       queued.remove(callback);
     }
   }
@@ -94,7 +98,7 @@ public final class CallbackExecutors {
           checkLater();
         }
         application.execute(this);
-      } catch (Throwable e) { // full, shut down or broken
+      } catch (Throwable e) { // the executor is full, shut down or broken
         scheduler.callbacks().execute(this::runOnce);
       } finally {
         submittingThread = null;

@@ -6,13 +6,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the failed attempts of one call add up to.
+ * A summary of the failed attempts of one call. Immutable.
  *
- * @param outcome whether any of them may have been applied
- * @param wasSent whether any of them may have reached a server, even if that refused it
- * @param last the latest failure; null if there is none
+ * @param outcome whether any attempt may have been applied
+ * @param wasSent whether any attempt may have reached a server, even if the server rejected it
+ * @param last the latest failure, or null if there is none
  * @param retried the first few failures after which the call was retried
- * @param tookMostTime whether they left less than half of the timeout to the latest attempt
+ * @param tookMostTime whether less than half of the timeout was left when the latest attempt
+ *     started
  */
 record FailedAttempts(
     WriteOutcome outcome,
@@ -23,9 +24,13 @@ record FailedAttempts(
   static final FailedAttempts NONE =
       new FailedAttempts(WriteOutcome.NOT_APPLIED, false, null, List.of(), false);
 
+  /** Limits how many earlier failures are kept, and later attached as suppressed exceptions. */
   private static final int MAX_REPORTED = 8;
 
-  /** Adds a failure. Once an outcome is unknown, no later attempt makes it known. */
+  /**
+   * Returns a copy that includes this failure. An unknown outcome stays unknown, whatever happens
+   * to later attempts.
+   */
   FailedAttempts with(AttemptFailure failure, WriteOutcome itsOutcome) {
     WriteOutcome worst = itsOutcome == WriteOutcome.UNKNOWN ? itsOutcome : outcome;
     return new FailedAttempts(

@@ -17,9 +17,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Retries a failed operation with Failsafe. */
+/**
+ * Runs the retry loop of a call with the Failsafe library, using the connection's scheduler for the
+ * backoff.
+ */
 public final class FailsafeRetry {
-  /** Leaves the processors to the first calls. A program that ends sooner needs no warm-up. */
+  /**
+   * Delays the warm-up, so that it does not compete with the application's first calls for CPU
+   * time. An application that exits sooner does not need a warm-up.
+   */
   private static final Duration WARM_UP_DELAY = Duration.ofSeconds(2);
 
   private static final AtomicBoolean wasWarmedUp = new AtomicBoolean();
@@ -27,8 +33,9 @@ public final class FailsafeRetry {
   private FailsafeRetry() {}
 
   /**
-   * Retries an operation whose first attempt has failed. The operation has the deadline, because
-   * Failsafe's own limit reads the clock of this machine.
+   * Retries an operation whose first attempt has failed. The operation must enforce its own
+   * deadline. Failsafe's time limit is not used, because it reads the system clock instead of the
+   * scheduler's clock.
    *
    * @param first the failure of the first attempt
    * @param backoff returns how long to wait after a failure
@@ -49,7 +56,7 @@ public final class FailsafeRetry {
             .build();
     return Failsafe.with(policy)
         .with((task, delay, unit) -> schedule(scheduler, unit.toNanos(delay), task))
-        .getStageAsync( // the first execution stands for the attempt that has already failed
+        .getStageAsync( // the first execution replays the attempt that has already failed
             context ->
                 context.getAttemptCount() == 0
                     ? CompletableFuture.failedFuture(first)
@@ -68,9 +75,9 @@ public final class FailsafeRetry {
   }
 
   /**
-   * Retries an empty operation, once in this JVM, to load Failsafe's classes. Otherwise the first
-   * retry would load several hundred classes, which takes 70 ms on a busy machine, in the middle of
-   * an outage.
+   * Retries a dummy operation, once per JVM, in order to load Failsafe's classes. Otherwise the
+   * first real retry would have to load several hundred classes in the middle of an outage, which
+   * takes 70 ms on a busy machine.
    *
    * @param elsewhere runs the warm-up on a background thread
    */

@@ -42,12 +42,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls and opens streams over one connection. Immutable.
+ * Implements {@link Calls}: starts unary calls and opens streams on one connection. Immutable.
+ * Methods such as {@code with} and {@code at} return a modified copy.
  *
- * @param pinned the only endpoint or member that may be used; null for any
- * @param avoided members that streams avoid while another one is connected
- * @param tokens the source of tokens; null if these calls carry none
- * @param isFollowUp whether earlier calls may wait for these, as for a login
+ * @param pinned the only endpoint or member that these calls may use, or null to allow any
+ * @param avoided the members that streams avoid while another member is connected
+ * @param tokens the source of authentication tokens, or null if these calls carry no token
+ * @param isFollowUp whether calls that are already in flight may depend on these calls, for example
+ *     on a login. The connection still accepts follow-up calls while it is closing.
  */
 public record GrpcCalls(
     CallContext context,
@@ -58,7 +60,7 @@ public record GrpcCalls(
     @Nullable TokenSource tokens,
     boolean isFollowUp)
     implements Calls {
-  /** Where futures complete. */
+  /** Determines on which thread futures complete. */
   enum CompletionMode {
     /** On the thread that receives the response, while the caller's thread waits for the future. */
     BLOCKING,
@@ -69,15 +71,15 @@ public record GrpcCalls(
   }
 
   /**
-   * All calls wait for a connected endpoint. The deadline ends the wait, or the owner of a stream
-   * cancels it.
+   * Makes gRPC queue every call until an endpoint is connected. A unary call waits until its
+   * deadline, and a stream waits until its owner cancels it.
    */
   private static final CallOptions OPTIONS = CallOptions.DEFAULT.withWaitForReady();
 
   /**
-   * Returns blocking calls to any endpoint.
+   * Returns an instance for blocking calls that may go to any endpoint.
    *
-   * @param tokens the source of tokens; null if calls need none
+   * @param tokens the source of authentication tokens, or null if the calls need no token
    */
   public static GrpcCalls of(
       CallContext context, CallSettings settings, @Nullable TokenSource tokens) {
@@ -133,7 +135,7 @@ public record GrpcCalls(
     return context.channel().cluster().alarms();
   }
 
-  /** Returns the options that all attempts of {@code rpc} have. */
+  /** Returns the gRPC options that are common to all attempts of {@code rpc}. */
   CallOptions options(Rpc<?, ?> rpc) {
     return rpc.maxResponseBytes() < context.channel().settings().maxResponseBytes()
         ? MessageMemory.limitResponses(OPTIONS, rpc.maxResponseBytes())
@@ -217,7 +219,8 @@ public record GrpcCalls(
   @Override
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
-    // Not by observe(), which would cost each call a lambda even without observers.
+    // Avoid observe() here, because it would allocate a lambda for each call even without
+    // observers.
     ObservedCall call = startObserved(rpc.operation());
     return call.isOpen()
         ? OperationFuture.observed(
@@ -254,7 +257,7 @@ public record GrpcCalls(
 
   @Override
   public void reportUnhandledEnd(String kind, Code code, String warning) {
-    if (!context.inFlight().isClosing()) { // or else the application has asked for the end
+    if (!context.inFlight().isClosing()) { // during a close, the application expects things to end
       Calls.super.reportUnhandledEnd(kind, code, warning);
       context.events().accept(new ConnectionEvent.UnhandledEnd(kind, code));
     }
@@ -314,7 +317,10 @@ public record GrpcCalls(
     return refusedLogin().map(CallFailure.ofStream(this, operation, 0)::of);
   }
 
-  /** Returns the exception for a wait in an outage; see {@link CallFailure#unreachable}. */
+  /**
+   * Returns the exception for a wait that failed because no endpoint is connected; see {@link
+   * CallFailure#unreachable}.
+   */
   public EtcdException unreachable(String operation, String within) {
     return CallFailure.ofStream(this, operation, 0).unreachable(within);
   }
@@ -345,7 +351,11 @@ public record GrpcCalls(
     return context.reachability().isLeaderless();
   }
 
-  /** In an outage, nobody can tell whether etcd would still refuse the password. */
+  /**
+   * Returns why the latest login was rejected, if it was. A rejected password is not reported while
+   * the cluster is unreachable or has no leader, because the client cannot tell whether etcd would
+   * still reject it.
+   */
   Optional<AttemptFailure> refusedLogin() {
     boolean isOutage = context.reachability().isOutage() || isLeaderless();
     return Optional.ofNullable(tokens)
@@ -354,12 +364,15 @@ public record GrpcCalls(
         .map(AttemptFailure::loginFailure);
   }
 
-  /** Returns the connection's settings for calls that stand in for others; null if these do not. */
+  /**
+   * Returns the connection's drop-in settings if these calls are made on behalf of another client
+   * library, such as jetcd. Returns null otherwise.
+   */
   @Nullable DropInSettings dropIn() {
     return settings.isDropIn() ? context.channel().settings().dropIn() : null;
   }
 
-  /** See {@link DropInSettings#patience}; null unless these calls stand in for others. */
+  /** Returns {@link DropInSettings#patience}, or null if these are not drop-in calls. */
   @Nullable Duration patience() {
     DropInSettings dropIn = dropIn();
     return dropIn == null ? null : dropIn.patience();

@@ -37,11 +37,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream to one endpoint. It ends when the endpoint is disconnected or removed from the list, or
- * when the balancer moves it.
+ * One gRPC stream, such as a watch stream, to one endpoint. The stream ends when its endpoint is
+ * disconnected or removed from the list, or when the balancer fails it over. It does not reconnect
+ * by itself, so its owner must open a new stream.
  *
- * <p>If there is no token for it yet, it is opened once there is one. Operations are queued until
- * then, and run in the same order.
+ * <p>If no authentication token is available yet, the gRPC call starts once a token arrives. Until
+ * then, operations such as {@link #send} are queued, and they later run in their original order.
  */
 final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     implements RpcStream<Q>, MonitoredStream {
@@ -56,7 +57,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private final Object sending = new Object(); // gRPC does not allow concurrent sends
   private volatile @Nullable CompletableFuture<Token> pendingToken;
   private volatile @Nullable SentToken token;
-  private volatile @Nullable ClientCall<Q, R> call; // null until there is a token
+  private volatile @Nullable ClientCall<Q, R> call; // null while waiting for a token
   private volatile String cancelled = InFlightCalls.CLOSED;
   private volatile boolean isOver;
   private volatile @Nullable ReadableKey readableKey;
@@ -64,7 +65,10 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private volatile long progressFrom;
   private volatile boolean isStale;
 
-  /** The queued operations; null once all of them have run. Guarded by this. */
+  /**
+   * The operations that wait for the gRPC call to start; null once all of them have run. Guarded by
+   * this.
+   */
   private @Nullable List<Consumer<ClientCall<Q, R>>> queue = new ArrayList<>();
 
   GrpcStream(GrpcCalls calls, Rpc<Q, R> rpc, Executor executor, StreamListener<R> listener) {
@@ -89,8 +93,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   /**
-   * A stream that changes something begins at the leader: any other voter forwards each of its
-   * requests and waits for the response before it looks at the next one.
+   * Returns which members may serve this stream. A lease renewal stream starts at the leader,
+   * because a follower forwards each request to the leader and waits for the response before it
+   * reads the next request.
    */
   private RequiredMember requiredMember() {
     if (!rpc.has(Rpc.Trait.LEADER)) {
@@ -102,8 +107,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   /**
-   * Opens the stream, or waits for a token, and then adds it to those in flight. A connection that
-   * is closing cancels it immediately, which gRPC allows only after the start.
+   * Opens the stream or starts to wait for a token, and then registers the stream as in flight. The
+   * order matters: a closing connection cancels a stream as soon as it is registered, and gRPC
+   * allows a cancellation only after the start.
    */
   void start() {
     TokenSource tokens = calls.tokens();
@@ -117,7 +123,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     }
     calls.context().inFlight().addStream(this);
     if (isOver) {
-      calls.context().inFlight().removeStream(this); // it ended before it was added
+      calls.context().inFlight().removeStream(this); // it ended before addStream
     }
   }
 
@@ -134,7 +140,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     attempt.setToken(found);
     CallOptions options = attempt.addTo(calls.options(rpc).withExecutor(executor));
     ClientCall<Q, R> opened = calls.context().channel().newCall(rpc.method(), options);
-    call = opened; // before the listener can be called
+    call = opened; // assign before start(), which may call the listener
     opened.start(this, GrpcCalls.headers(rpc, found));
     for (var next = nextQueued(); !next.isEmpty(); next = nextQueued()) {
       next.forEach(operation -> operation.accept(opened));
@@ -297,7 +303,8 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
         || !(isSlow || calls.context().channel().mayBeFollower(stream.connection().member()))) {
       return 1;
     }
-    return Math.max(1, stream.connection().maxStreams() / 8); // the rest is for calls and watches
+    // leave the rest for calls and watches
+    return Math.max(1, stream.connection().maxStreams() / 8);
   }
 
   @Override
@@ -327,7 +334,11 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     }
   }
 
-  /** The executor may run a task at once, which must not be in gRPC's synchronization context. */
+  /**
+   * Runs {@code task} on the stream's executor, unless the stream has ended by then. The task goes
+   * through the scheduler first, because the executor may run it inline, and it must not run in
+   * gRPC's synchronization context.
+   */
   private void whileOpen(Runnable task) {
     calls
         .scheduler()
@@ -375,7 +386,10 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     listener.onEnd(failure == null ? null : exception(failure));
   }
 
-  /** After a refused token the stream is opened again too, but its member has not failed. */
+  /**
+   * Returns whether this error is reported as a failover, with a {@code Rotated} event. A rejected
+   * token is not: the stream is reopened in that case too, but its member has not failed.
+   */
   private boolean isRotation(Code code) {
     return !isDownload()
         && code.category() == Code.Category.RETRY_LATER
@@ -384,7 +398,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   private EtcdException exception(AttemptFailure failure) {
     if (TokenRefusal.isTokenRefused(failure.code())) {
-      // Before the listener is notified, because it may open another stream.
+      // Handle the rejected token before notifying the listener, which may open another stream.
       tokenRefused(failure.code());
     }
     MemberKey member = failure.member();

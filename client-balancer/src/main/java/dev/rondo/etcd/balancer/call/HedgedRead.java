@@ -9,10 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt at a read, and the copy that may go to a second member if it is late. The first
- * response wins. The other request is left to finish: etcd does its work anyway, and 3.5 would
- * count it as failed if it were cancelled. Only the attempt itself can fail the read: a copy that
- * is refused changes nothing. Safe for use by many threads.
+ * Coordinates one read attempt with its hedged read, which is a copy that may be sent to a second
+ * member if the attempt is overdue. Thread-safe.
+ *
+ * <p>The first response wins. The slower request is not cancelled, because etcd does the work
+ * anyway, and etcd 3.5 would count a cancelled request as failed. Only the original attempt can
+ * fail the read; a failure of the copy is ignored.
  */
 final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   private final AttemptSender<?, R> sender;
@@ -45,7 +47,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
     return isOver.get();
   }
 
-  /** Handles the end of the attempt itself. */
+  /** Handles the result of the original attempt, or a successful response to the copy. */
   @Override
   public void ended(@Nullable R response, @Nullable AttemptFailure failure) {
     if (isOver.compareAndSet(false, true)) {

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The calls and streams in flight on one connection, and what the close of that connection does to
- * them. Safe for use by many threads.
+ * Tracks the calls and streams that are in flight on one connection, so that closing the connection
+ * can wait for them or fail them. This class also holds the connection's state: open, closing or
+ * closed. Thread-safe.
  */
 public final class InFlightCalls {
   static final String CLOSED = "the client was closed";
@@ -27,17 +28,18 @@ public final class InFlightCalls {
   private volatile boolean isClosing;
 
   /**
-   * Creates an empty set.
+   * Creates a tracker for an open connection.
    *
-   * @param onIdle called when the last unary call ends after {@link #startClosing}
+   * @param onIdle is called when the last unary call finishes after {@link #startClosing}
    */
   public InFlightCalls(Runnable onIdle) {
     this.onIdle = onIdle;
   }
 
   /**
-   * Counts a unary call as in flight. Returns false if the connection accepts no more calls. A
-   * follow-up is accepted until the connection is closed, because earlier calls may wait for it.
+   * Counts a unary call as in flight, or returns false if the connection does not accept the call.
+   * A follow-up call, such as the next step of an operation, is still accepted while the connection
+   * is closing, because earlier calls may be waiting for it.
    */
   boolean enter(boolean isFollowUp) {
     unary.incrementAndGet();
@@ -48,7 +50,10 @@ public final class InFlightCalls {
     return true;
   }
 
-  /** Ends a unary call that {@link #enter} has counted. */
+  /**
+   * Records that a unary call has finished. Call this method once for each successful {@link
+   * #enter}.
+   */
   void leave() {
     if (unary.decrementAndGet() == 0 && isClosing) {
       onIdle.run();
@@ -61,8 +66,8 @@ public final class InFlightCalls {
   }
 
   /**
-   * Adds a call that must be notified of the close. Returns false if the connection is already
-   * closed.
+   * Registers a retrying call, so that {@link #endRetries} can fail it when the connection closes.
+   * Returns false if the connection is already closed.
    */
   boolean addRetrying(UnaryCall<?, ?, ?> call) {
     retrying.add(call);
@@ -84,7 +89,10 @@ public final class InFlightCalls {
     streams.remove(stream);
   }
 
-  /** Accepts no new calls from now on. */
+  /**
+   * Rejects new calls from now on, except for follow-up calls, and cancels each stream that is
+   * opened later.
+   */
   public void startClosing() {
     isClosing = true;
   }
@@ -93,7 +101,10 @@ public final class InFlightCalls {
     return isClosing;
   }
 
-  /** Cancels all streams, and those that are opened later. */
+  /**
+   * Cancels all open streams. Call {@link #startClosing} first, so that later streams are cancelled
+   * too.
+   */
   public void cancelStreams() {
     List.copyOf(streams).forEach(stream -> stream.cancel(CLOSED));
   }
@@ -108,7 +119,10 @@ public final class InFlightCalls {
     return isClosed.get();
   }
 
-  /** Ends the calls that wait for their next attempt, whose timers never fire after the close. */
+  /**
+   * Fails the calls that are waiting for their next attempt. They would otherwise hang, because
+   * timers do not fire after the close.
+   */
   public void endRetries() {
     List.copyOf(retrying).forEach(UnaryCall::connectionClosed);
   }

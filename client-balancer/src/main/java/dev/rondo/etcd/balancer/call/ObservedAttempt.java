@@ -9,7 +9,10 @@ import dev.rondo.etcd.balancer.transport.CallAttempt;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Reports the end of one attempt, which is the end of its request or of that request's copy. */
+/**
+ * Reports the result of one attempt to the call's observers. If the attempt is a read that has been
+ * hedged, only the first result is reported.
+ */
 final class ObservedAttempt {
   private final ObservedCall call;
   private final Scheduler scheduler;
@@ -25,8 +28,8 @@ final class ObservedAttempt {
   }
 
   /**
-   * Starts the clock of a request, and returns a callback that reports before it calls {@code
-   * next}. The failure of a copy is ignored.
+   * Starts timing a request, and returns a callback that reports the result to the observers and
+   * then calls {@code next}. The failure of a hedged read is not reported.
    */
   <R> AttemptCallback<R> reporting(CallAttempt request, AttemptCallback<R> next) {
     long start = scheduler.nanoTime();
@@ -43,7 +46,11 @@ final class ObservedAttempt {
     };
   }
 
-  /** The empty read only asks for a quorum, which etcd confirms before it checks a permission. */
+  /**
+   * Returns whether observers should see this failure as an error. A denied permission for {@code
+   * EMPTY_READ} is not an error: that read only tests for a quorum, which etcd confirms before it
+   * checks permissions.
+   */
   private boolean isFault(AttemptFailure failure) {
     return !(failure.isDeniedByEtcd() && message.equals(Rpcs.Kv.EMPTY_READ));
   }

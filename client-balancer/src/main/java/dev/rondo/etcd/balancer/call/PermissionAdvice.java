@@ -12,23 +12,28 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Says who was denied a request and what it needs. etcd names neither. */
+/**
+ * Adds the user and the required permissions to a "permission denied" message, because etcd reports
+ * neither.
+ */
 final class PermissionAdvice {
+  /** Limits the number of {@code etcdctl} commands in one message. */
   private static final int MAX_LISTED = 3;
 
   private PermissionAdvice() {}
 
   /**
-   * Returns {@code reason}, followed by the user and the permissions.
+   * Returns {@code reason}, followed by the user and the permissions that {@code request} needs.
    *
-   * @param tokens null if the client does not log in
+   * @param tokens the source of tokens, or null if the client has neither a user nor a token
    */
   static String addTo(String reason, Object request, @Nullable TokenSource tokens) {
     return reason + ". " + user(tokens) + " needs " + needs(request);
   }
 
   private static String user(@Nullable TokenSource tokens) {
-    if (tokens == null) { // without a certificate either, etcd says that the user name is empty
+    // the client has a certificate, or etcd would have said "user name is empty"
+    if (tokens == null) {
       return "The user named in the client certificate";
     }
     return tokens

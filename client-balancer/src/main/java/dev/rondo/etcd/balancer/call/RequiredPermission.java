@@ -20,9 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A permission that a request needs.
+ * An etcd permission that a request needs. {@link PermissionAdvice} turns it into an {@code
+ * etcdctl} command.
  *
- * @param range with the prefix of the namespace, as the server sees it
+ * @param range the key range as the server sees it, including any namespace prefix
  * @param type {@code read}, {@code write} or {@code readwrite}
  */
 record RequiredPermission(KeyRange range, String type) {
@@ -31,7 +32,10 @@ record RequiredPermission(KeyRange range, String type) {
   private static final String READ_WRITE = "readwrite";
   private static final Pattern PLAIN_WORD = Pattern.compile("\"[\\w/.:@+,-]+\"");
 
-  /** Returns the permissions for the keys of a request, without those that follow from others. */
+  /**
+   * Returns the permissions for the keys in a request, omitting each permission that a wider one
+   * implies.
+   */
   static List<RequiredPermission> of(Object request) {
     Map<KeyRange, String> types = new LinkedHashMap<>();
     each(request)
@@ -74,9 +78,13 @@ record RequiredPermission(KeyRange range, String type) {
     };
   }
 
-  /** A key that is named after its lease, as those of locks are, will be another one next time. */
+  /**
+   * Returns the permission for a put inside a transaction. If the key's last segment contains the
+   * lease ID, as a lock key does, the key will be different next time. In that case, this method
+   * returns a permission for the key's whole prefix.
+   */
   private static Stream<RequiredPermission> inTxn(PutRequest put) {
-    String key = put.getKey().toString(ISO_8859_1); // a character for each byte
+    String key = put.getKey().toString(ISO_8859_1); // one character per byte
     int name = key.lastIndexOf('/') + 1;
     if (put.getLease() == 0
         || name == 0
@@ -122,7 +130,10 @@ record RequiredPermission(KeyRange range, String type) {
     return key.startsWith(Bytes.utf8("-"));
   }
 
-  /** Returns a key as one word in which a shell expands nothing. Bash knows the escapes of Go. */
+  /**
+   * Quotes a key as a single shell word in which nothing is expanded. {@code KeyText} uses Go's
+   * escape sequences, which Bash understands inside {@code $'...'}.
+   */
   private static String word(Bytes key) {
     String quoted = KeyText.of(key);
     int end = quoted.lastIndexOf('"');

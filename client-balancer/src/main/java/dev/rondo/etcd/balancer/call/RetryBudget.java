@@ -13,12 +13,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits the retries of a connection to a burst and then a steady rate, so that thousands of
- * callers do not overload a cluster that refuses their calls. Retries at endpoints that a call has
- * not tried yet are not limited.
+ * A token bucket that limits the retries of one connection to an initial burst followed by a steady
+ * rate. It keeps thousands of callers from overloading a cluster that is rejecting their calls. The
+ * limit does not apply to a call's first round through the endpoints.
  *
- * <p>Each retry takes a token, and waits in a queue if there is none. Each successful call returns
- * two tokens, so the queue is empty a few round trips after the cluster has recovered.
+ * <p>Each retry takes a token, and waits in a queue if none is available. Each successful call adds
+ * two tokens, so the queue drains within a few round trips once the cluster has recovered.
  */
 public final class RetryBudget {
   private static final int PER_SUCCESS = 2;
@@ -35,7 +35,10 @@ public final class RetryBudget {
     this.budget = new Budget(MoveLimits.RETRIES, scheduler::nanoTime);
   }
 
-  /** Returns a future that completes when there is a token, or after {@code limitNanos}. */
+  /**
+   * Takes a token. The returned future completes when a token is available, or after {@code
+   * limitNanos} without a token.
+   */
   CompletableFuture<Void> acquire(long limitNanos) {
     CompletableFuture<Void> turn;
     synchronized (this) {
@@ -49,12 +52,16 @@ public final class RetryBudget {
     }
     scheduler.unlessDone(turn, limitNanos, () -> turn.complete(null));
     if (scheduler.isClosed()) {
-      turn.complete(null); // the connection is closed, which the caller detects itself
+      // timers do not fire after the close; the caller detects the close itself
+      turn.complete(null);
     }
     return turn;
   }
 
-  /** Returns tokens after a successful call. Costs one volatile read while the budget is full. */
+  /**
+   * Adds tokens after a successful call. While the budget is full, this costs only one volatile
+   * read.
+   */
   void succeeded() {
     if (!isFull) {
       release(PER_SUCCESS);
@@ -78,7 +85,7 @@ public final class RetryBudget {
     turns.forEach(turn -> turn.complete(null));
   }
 
-  /** Called with the lock held. */
+  /** Starts the refill timer if retries are waiting. Must be called with the lock held. */
   private void startTimer() {
     if (isTimerRunning || waiting.isEmpty()) {
       return;

@@ -10,8 +10,8 @@ import dev.rondo.etcd.balancer.login.Login;
 import java.time.Duration;
 
 /**
- * Decides whether and when a failed attempt is retried. The guide to calls has the same rules as a
- * table.
+ * Decides whether a failed attempt may be retried, and with which backoff. {@code
+ * docs/guide/calls-and-retries.md} shows these rules as a table.
  */
 final class RetryRules {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(25);
@@ -24,10 +24,10 @@ final class RetryRules {
       return false;
     }
     if (failure.code() == Code.NOT_ETCD) {
-      return rpc.kind() == Rpc.Idempotency.READ; // reads only: this server may have done anything
+      return rpc.kind() == Rpc.Idempotency.READ; // an unknown server may have applied a write
     }
     if (rpc.kind() == Rpc.Idempotency.LOGIN && Login.isTimeout(failure.code())) {
-      return false; // the next login follows after a longer pause
+      return false; // Login retries by itself, with a longer backoff
     }
     if (failure.isUnprocessed()) {
       return failure.code().isTransient() || failure.isUnknownToken();
@@ -41,8 +41,8 @@ final class RetryRules {
   }
 
   /**
-   * Returns how long a call waits each time that all endpoints have been tried. The limit is low so
-   * that calls succeed soon after a leader election.
+   * Returns the backoff that a call uses each time that it has tried all endpoints. The maximum is
+   * low so that calls succeed soon after an etcd leader election.
    */
   static Backoff newBackoff(Scheduler scheduler) {
     return new Backoff(scheduler, INITIAL_BACKOFF, MAX_BACKOFF, 0.5);

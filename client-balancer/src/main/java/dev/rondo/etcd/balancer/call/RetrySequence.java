@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
- * The retries of one unary call. They are made in laps: each lap tries every endpoint at most once,
- * and there is a backoff before the next lap. Used by one attempt at a time.
+ * Schedules the retries of one unary call. Retries are made in rounds: each round tries every
+ * endpoint at most once without a delay, and a backoff separates the rounds. Not thread-safe,
+ * because only one attempt uses it at a time.
  */
 final class RetrySequence<R> {
   private final GrpcCalls calls;
@@ -26,9 +27,9 @@ final class RetrySequence<R> {
   private boolean isFirstLap = true;
 
   /**
-   * Creates the retries of a call whose first attempt has failed.
+   * Creates the retry state for a call whose first attempt has failed.
    *
-   * @param attempt makes an attempt that avoids some endpoints
+   * @param attempt makes one attempt, avoiding the given members if possible
    */
   RetrySequence(
       GrpcCalls calls,
@@ -43,14 +44,17 @@ final class RetrySequence<R> {
   }
 
   boolean mayRetry(AttemptFailure failure) {
-    sender.failed(failure); // before the check for a close: see UnaryCall.connectionClosed
+    sender.failed(failure); // record before checking for a close; see UnaryCall.connectionClosed
     return sender.mayContinue()
         && (calls.pinned() == null || wasRefusedThere(failure))
         && (calls.settings().isWaitForReady() || !calls.context().reachability().isOutage())
         && RetryRules.mayRetry(failure, rpc, calls.settings());
   }
 
-  /** Returns whether the server was reached, but has certainly not processed the request. */
+  /**
+   * Returns whether the attempt was routed to a member, but that member has certainly not processed
+   * the request.
+   */
   private static boolean wasRefusedThere(AttemptFailure failure) {
     return failure.isUnprocessed() && failure.member() != null;
   }
@@ -62,7 +66,7 @@ final class RetrySequence<R> {
     MemberKey member = failure.member();
     if (member != null) {
       Set<MemberKey> lap = new HashSet<>(visited);
-      boolean isNew = lap.add(member); // if not, there was no other endpoint to pick
+      boolean isNew = lap.add(member); // false if the picker had no untried member
       visited = lap;
       context
           .events()
@@ -77,7 +81,10 @@ final class RetrySequence<R> {
     return Durations.min(backoff.next(), left);
   }
 
-  /** The first lap is free; later attempts count against the connection's budget. */
+  /**
+   * Starts the next attempt. After the first round, each attempt must first wait for the
+   * connection's {@link RetryBudget}.
+   */
   CompletableFuture<R> nextAttempt() {
     return isFirstLap
         ? startAttempt()

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The token of one attempt or stream. If a server refuses it, this decides whether it is kept. */
+/**
+ * The authentication token that was sent with one attempt or stream. If a member rejects the token,
+ * this class decides whether to keep the token for another attempt or to discard it.
+ */
 final class SentToken {
   private final GrpcCalls calls;
   private final Token token;
@@ -27,7 +30,8 @@ final class SentToken {
   }
 
   /**
-   * Handles a refusal, and discards the token unless it is worth another attempt.
+   * Handles a rejection of the token. The token is kept if it is so new that the member may not
+   * know it yet, or if another member may still accept it. Otherwise it is discarded.
    *
    * @param backsOff whether the caller waits before it tries the same endpoint again
    * @return whether the token is kept

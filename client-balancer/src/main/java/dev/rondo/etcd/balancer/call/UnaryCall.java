@@ -14,20 +14,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that the caller of a unary call holds. If the caller cancels or completes it, the
- * attempt in flight is cancelled.
+ * Runs one unary call, and is also the future that the caller holds. If the caller cancels or
+ * completes the future, the attempt in flight is cancelled.
  *
- * <p>The path of a call is this file, from top to bottom:
+ * <p>A call goes through the methods of this class from top to bottom:
  *
  * <ol>
- *   <li>{@link #start} counts it as in flight, unless the connection is closing.
+ *   <li>{@link #start} counts the call as in flight, or fails it if the connection is closing.
  *   <li>{@link #attempt} waits for a token if one is needed ({@link AuthenticatedSender}), and
  *       sends the request ({@link AttemptSender}) to the endpoint that the picker chooses.
- *   <li>{@link #ended} gets the response, or an {@link AttemptFailure}.
- *   <li>{@link #retryOrEnd} lets a {@link RetrySequence} make further attempts, if the {@link
- *       RetryRules} allow them. So most calls do not pay for retries.
- *   <li>{@link #lastAttemptEnded} converts the response, or has {@link CallFailure} describe what
- *       went wrong.
+ *   <li>{@link #ended} receives the response, or an {@link AttemptFailure}.
+ *   <li>After a failure, {@link #retryOrEnd} lets a {@link RetrySequence} make further attempts, if
+ *       the {@link RetryRules} allow them. The retry state is created only at this point, so a call
+ *       that succeeds at its first attempt has no retry overhead.
+ *   <li>{@link #lastAttemptEnded} converts the response, or uses {@link CallFailure} to build the
+ *       exception.
  * </ol>
  */
 final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCallback<R> {
@@ -56,7 +57,10 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
     }
   }
 
-  /** A login may outlast the calls that wait for it, which are counted themselves. */
+  /**
+   * Returns whether a graceful close waits for this call. It does not wait for a login, because a
+   * login can outlast the calls that need it, and those calls are already counted.
+   */
   private boolean delaysClose() {
     return rpc.kind() != Rpc.Idempotency.LOGIN;
   }
@@ -105,7 +109,7 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
       } else {
         end(null, failure instanceof AttemptFailure ended ? sender.report().of(ended) : failure);
       }
-    } catch (EtcdException e) { // the response is a refusal
+    } catch (EtcdException e) { // the result conversion has rejected the response
       end(null, sender.report().refused(e));
     } catch (Throwable e) {
       end(null, e);
@@ -117,8 +121,9 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
   }
 
   /**
-   * Ends a call that waits for its next attempt, because timers do not fire after the close. An
-   * attempt in flight is ended by the channel, and determines the outcome.
+   * Fails the call if it is waiting for its next attempt, because timers do not fire after the
+   * close. If an attempt is in flight, the channel fails that attempt instead, and the attempt
+   * determines the outcome.
    */
   void connectionClosed() {
     if (!sender.isInFlight()) {
