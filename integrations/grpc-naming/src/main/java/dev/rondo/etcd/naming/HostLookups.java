@@ -43,8 +43,10 @@ final class HostLookups {
 
   private final NameResolver.Args args;
   private final Runnable onChange;
-  private final Map<String, Set<InetAddress>> found =
-      new HashMap<>(); // The set is empty if all lookups of the host have failed.
+
+  /** Each host's addresses. A set is empty if all lookups of that host have failed. */
+  private final Map<String, Set<InetAddress>> found = new HashMap<>();
+
   private final Set<String> queued = new LinkedHashSet<>();
   private final Set<String> running = new HashSet<>();
   private Set<String> hosts = Set.of();

@@ -59,9 +59,8 @@ public final class RegisteredServer implements AutoCloseable {
   public void close(Duration timeout) {
     try {
       registration.close();
-      server.awaitTermination(
-          // Waits for the drain time, but returns early if the server has terminated.
-          NANOSECONDS.convert(drainTime), NANOSECONDS);
+      // Waits for the drain time, but returns early if the server has terminated.
+      server.awaitTermination(NANOSECONDS.convert(drainTime), NANOSECONDS);
       server.shutdown().awaitTermination(NANOSECONDS.convert(timeout), NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -36,10 +36,9 @@ final class GrpcStatuses {
             || !failure.reason().contains("HTTP status code"))) {
       return text;
     }
+    // If mayStillBeApplied() is false, the message already says that the outcome is unknown.
     boolean isUnknown =
-        failure instanceof OutcomeUnknownException unknown
-            // the message of any other unknown outcome already says so
-            && unknown.mayStillBeApplied();
+        failure instanceof OutcomeUnknownException unknown && unknown.mayStillBeApplied();
     return isUnknown
         ? Advice.UnknownOutcome.removeFrom(failure.reason()) + "; the request may have been applied"
         : failure.reason();

@@ -39,8 +39,8 @@ public final class WatchBarrier {
   // the queue yet.
   private final AtomicInteger size = new AtomicInteger();
 
-  // The remaining fields are accessed only on the tasks executor.
-  // watches and delayed calls
+  // The remaining fields are accessed only on the tasks executor. An entry is either a watch
+  // creation or a delayed call.
   private final Queue<CompletableFuture<?>> entries = new ArrayDeque<>();
   private int ticks; // how long the first entry has waited while an endpoint was connected
   private boolean isTicking;

@@ -36,8 +36,10 @@ final class KeyRemovals {
   private static final Duration LATEST_PUT = Duration.ofMinutes(10);
 
   private final QueueContext context;
-  private final Map<Bytes, CompletableFuture<?>> removals =
-      new HashMap<>(); // Deletions in progress. These futures never fail.
+
+  /** The deletions that are in progress. These futures never fail. */
+  private final Map<Bytes, CompletableFuture<?>> removals = new HashMap<>();
+
   private final Map<Bytes, Integer> unansweredPuts = new HashMap<>();
 
   /**

@@ -62,9 +62,10 @@ final class QueueWait {
   private final Backoff backoff;
   private final List<Caller<?>> callers = new ArrayList<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private CompletableFuture<Void> change =
-      // Completes when the key directly ahead in the queue changes.
-      CompletableFuture.completedFuture(null);
+
+  /** Completes when the key directly ahead in the queue changes. */
+  private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
+
   private @Nullable Bytes value;
   private Revision created = Revision.NONE;
   private int epoch; // The store's epoch when the put was sent. A restore changes the epoch.
