@@ -480,7 +480,7 @@ public final class ConnectionBuilder<T> {
    */
   public ConnectionBuilder<T> connectTimeout(Duration timeout) {
     requireNonNull(timeout, "timeout");
-    requireTick("connectTimeout", timeout);
+    requireDurationInRange("connectTimeout", timeout);
     connectTimeout = timeout;
     return this;
   }
@@ -512,8 +512,8 @@ public final class ConnectionBuilder<T> {
   public ConnectionBuilder<T> liveness(Duration threshold, Duration probe) {
     requireNonNull(threshold, "threshold");
     requireNonNull(probe, "probe");
-    requireTick("threshold", threshold);
-    requireTick("probe", probe);
+    requireDurationInRange("threshold", threshold);
+    requireDurationInRange("probe", probe);
     liveness = new LivenessSettings(threshold, probe);
     return this;
   }
@@ -534,7 +534,7 @@ public final class ConnectionBuilder<T> {
    */
   public ConnectionBuilder<T> heartbeat(Duration interval) {
     requireNonNull(interval, "interval");
-    requireTick("interval", interval);
+    requireDurationInRange("interval", interval);
     heartbeat = interval;
     return this;
   }
@@ -573,7 +573,7 @@ public final class ConnectionBuilder<T> {
     }
   }
 
-  private static void requireTick(String name, Duration duration) {
+  private static void requireDurationInRange(String name, Duration duration) {
     if (duration.compareTo(Duration.ofMillis(100)) < 0
         || duration.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException(

@@ -36,7 +36,7 @@ final class ConnectionFactory {
       checkTcp("httpProxy", settings.proxy(), endpoint);
     }
     Endpoints.checkNames(source.fixed(), tls);
-    warnIfReadable(settings.user(), source.scheme());
+    warnIfUnencrypted(settings.user(), source.scheme());
     Environment environment = settings.environment();
     Scheduler scheduler = environment == null ? Scheduler.start() : environment.newScheduler();
     try {
@@ -75,7 +75,7 @@ final class ConnectionFactory {
    * Warns if credentials are sent without TLS. Unix domain sockets are exempt, because their data
    * does not leave the machine.
    */
-  private static void warnIfReadable(@Nullable UserCredentials user, Endpoint.Scheme scheme) {
+  private static void warnIfUnencrypted(@Nullable UserCredentials user, Endpoint.Scheme scheme) {
     if (user != null && !scheme.isSecure() && !scheme.isSocketFile()) {
       ConnectionLog.get()
           .warn(

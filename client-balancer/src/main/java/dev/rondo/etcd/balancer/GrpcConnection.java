@@ -121,7 +121,8 @@ final class GrpcConnection
     this.scheme = source.scheme();
     this.dns = new DnsClient(settings.dnsServers(), scheduler::nanoTime);
     this.credentials =
-        new ConnectionCredentials(scheme, tls, scheduler, this::block, this::renewed);
+        new ConnectionCredentials(
+            scheme, tls, scheduler, this::runBlocking, this::onCredentialsReloaded);
     this.channel =
         new EndpointChannel(
             new ChannelContext(
@@ -130,7 +131,7 @@ final class GrpcConnection
                 credentials::bundle,
                 this,
                 new HostLookup(dns),
-                this::block,
+                this::runBlocking,
                 scheduler,
                 new ProbeCredentials(this::tokens, () -> credentials.bundle().mayShowCertificate()),
                 source.allowsNewCluster()),
@@ -159,12 +160,13 @@ final class GrpcConnection
     Calls forLogin = GrpcCalls.of(context, settings.calls(), /* tokens= */ null).followUp();
     this.tokens = user == null ? null : user.source().apply(forLogin, channel::tokenChanged);
     this.calls = GrpcCalls.of(context, settings.calls(), tokens);
-    this.discovery = new Discovery(source, dns, calls, this::block, channel, events::dispatch);
+    this.discovery =
+        new Discovery(source, dns, calls, this::runBlocking, channel, events::dispatch);
     channel.start();
     discovery.start();
     // skip in simulations, so that the first run equals later runs
     if (settings.environment() == null) {
-      FailsafeRetry.warmUp(this::block, scheduler);
+      FailsafeRetry.warmUp(this::runBlocking, scheduler);
     }
     credentials.startReloading();
   }
@@ -184,7 +186,7 @@ final class GrpcConnection
     events.dispatch(new ConnectionEvent.ProcessPaused(atLeast));
   }
 
-  private void renewed(ConnectionEvent event) {
+  private void onCredentialsReloaded(ConnectionEvent event) {
     events.dispatch(event);
     channel.replaceConnections();
   }
@@ -193,7 +195,7 @@ final class GrpcConnection
    * Runs a task that may block, such as a DNS lookup or a file read, on a background thread. Does
    * nothing if the connection is closed.
    */
-  private void block(Runnable task) {
+  private void runBlocking(Runnable task) {
     if (!inFlight.isClosed()) {
       scheduler.executeBlocking(task);
     }

@@ -44,7 +44,7 @@ final class AttemptSender<Q, R> {
    * limit is long because a new login may reach the same busy member, which would then hash the
    * password twice.
    */
-  private static final Duration LONE_LOGIN_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration LOGIN_FALLBACK_TIMEOUT = Duration.ofSeconds(30);
 
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
@@ -132,7 +132,7 @@ final class AttemptSender<Q, R> {
    */
   private @Nullable Duration patience() {
     return rpc.kind() == Rpc.Idempotency.LOGIN
-        ? Duration.ofNanos(Limits.doubled(LONE_LOGIN_PATIENCE.toNanos(), evictions))
+        ? Duration.ofNanos(Limits.doubled(LOGIN_FALLBACK_TIMEOUT.toNanos(), evictions))
         : calls.patience();
   }
 
@@ -229,14 +229,14 @@ final class AttemptSender<Q, R> {
       refused(failure.member(), failure.code());
     }
     boolean isRead = rpc.kind() == Rpc.Idempotency.READ;
-    ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(examined()));
+    ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(wireRequest()));
   }
 
   /**
    * Returns the request as a message class of {@code client-wire}, so that its fields can be
    * inspected. The jetcd bridge sends requests of other classes.
    */
-  Object examined() {
+  Object wireRequest() {
     return rpc.inWireClass().apply(request);
   }
 
@@ -372,7 +372,7 @@ final class AttemptSender<Q, R> {
             || calls.context().reachability().isOutage();
     String operation = calls.settings().callersOperation(rpc.operation());
     return new CallFailure(
-        calls, operation, examined(), attempts, failures, unknownAdvice(), isCutShort);
+        calls, operation, wireRequest(), attempts, failures, unknownAdvice(), isCutShort);
   }
 
   private Advice.UnknownOutcome unknownAdvice() {

@@ -103,7 +103,7 @@ final class AuthenticatedSender<R> {
 
   /** Returns the failure of a call that has waited for a token until its deadline. */
   private AttemptFailure timedOut() {
-    AttemptFailure login = calls.refusedLogin().orElse(null);
+    AttemptFailure login = calls.rejectedLogin().orElse(null);
     if (login != null) {
       return login;
     }

@@ -173,7 +173,8 @@ public record GrpcCalls(
   public Calls at(MemberId member) {
     if (member.isNone()) {
       throw new IllegalArgumentException(
-          "member must be a valid member ID, but was 0 (etcd's grpc-proxy lists members with ID 0)");
+          "member must be a valid member ID, but was 0"
+              + " (etcd's grpc-proxy lists members with ID 0)");
     }
     if (memberWithId(member.value()).isEmpty()) {
       context.channel().lookAgain();
@@ -282,7 +283,7 @@ public record GrpcCalls(
 
   @Override
   public boolean hasAcceptedPassword() {
-    return tokens != null && tokens.user().isPresent() && refusedLogin().isEmpty();
+    return tokens != null && tokens.user().isPresent() && rejectedLogin().isEmpty();
   }
 
   @Override
@@ -314,7 +315,7 @@ public record GrpcCalls(
     if (!context.reachability().isConnected()) {
       return Optional.of(unreachable(operation, " within " + DurationText.of(waited)));
     }
-    return refusedLogin().map(CallFailure.ofStream(this, operation, 0)::of);
+    return rejectedLogin().map(CallFailure.ofStream(this, operation, 0)::of);
   }
 
   /**
@@ -343,7 +344,7 @@ public record GrpcCalls(
           "still waiting for the credentials supplier or file. If a static initializer makes this"
               + " call, move the supplier to another class");
     }
-    return refusedLogin().map(AttemptFailure::detail);
+    return rejectedLogin().map(AttemptFailure::detail);
   }
 
   @Override
@@ -356,7 +357,7 @@ public record GrpcCalls(
    * the cluster is unreachable or has no leader, because the client cannot tell whether etcd would
    * still reject it.
    */
-  Optional<AttemptFailure> refusedLogin() {
+  Optional<AttemptFailure> rejectedLogin() {
     boolean isOutage = context.reachability().isOutage() || isLeaderless();
     return Optional.ofNullable(tokens)
         .flatMap(TokenSource::refusal)

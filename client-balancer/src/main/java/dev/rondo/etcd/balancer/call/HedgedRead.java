@@ -30,7 +30,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
 
   @Override
   public boolean isSmall() {
-    Object request = sender.examined();
+    Object request = sender.wireRequest();
     return request instanceof StatusRequest
         || (request instanceof RangeRequest range && range.getRangeEnd().isEmpty());
   }

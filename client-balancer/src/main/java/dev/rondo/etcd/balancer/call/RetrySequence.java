@@ -24,7 +24,7 @@ final class RetrySequence<R> {
   private final BiConsumer<Set<MemberKey>, AttemptCallback<R>> attempt;
   private Set<MemberKey> visited = Set.of();
   private final Backoff backoff;
-  private boolean isFirstLap = true;
+  private boolean isFirstRound = true;
 
   /**
    * Creates the retry state for a call whose first attempt has failed.
@@ -46,7 +46,7 @@ final class RetrySequence<R> {
   boolean mayRetry(AttemptFailure failure) {
     sender.failed(failure); // record before checking for a close; see UnaryCall.connectionClosed
     return sender.mayContinue()
-        && (calls.pinned() == null || wasRefusedThere(failure))
+        && (calls.pinned() == null || wasUnprocessedByMember(failure))
         && (calls.settings().isWaitForReady() || !calls.context().reachability().isOutage())
         && RetryRules.mayRetry(failure, rpc, calls.settings());
   }
@@ -55,7 +55,7 @@ final class RetrySequence<R> {
    * Returns whether the attempt was routed to a member, but that member has certainly not processed
    * the request.
    */
-  private static boolean wasRefusedThere(AttemptFailure failure) {
+  private static boolean wasUnprocessedByMember(AttemptFailure failure) {
     return failure.isUnprocessed() && failure.member() != null;
   }
 
@@ -65,9 +65,9 @@ final class RetrySequence<R> {
     CallContext context = calls.context();
     MemberKey member = failure.member();
     if (member != null) {
-      Set<MemberKey> lap = new HashSet<>(visited);
-      boolean isNew = lap.add(member); // false if the picker had no untried member
-      visited = lap;
+      Set<MemberKey> round = new HashSet<>(visited);
+      boolean isNew = round.add(member); // false if the picker had no untried member
+      visited = round;
       context
           .events()
           .accept(new ConnectionEvent.Rotated(rpc.operation(), member.endpoint(), failure.code()));
@@ -76,7 +76,7 @@ final class RetrySequence<R> {
       }
     }
     visited = Set.of();
-    isFirstLap = false;
+    isFirstRound = false;
     Duration left = Duration.ofNanos(Math.max(0, sender.nanosLeft()));
     return Durations.min(backoff.next(), left);
   }
@@ -86,7 +86,7 @@ final class RetrySequence<R> {
    * connection's {@link RetryBudget}.
    */
   CompletableFuture<R> nextAttempt() {
-    return isFirstLap
+    return isFirstRound
         ? startAttempt()
         : calls.context().budget().acquire(sender.nanosLeft()).thenCompose(none -> startAttempt());
   }
