@@ -24,20 +24,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sets up the gRPC channels of one connection, over sockets or the network of a simulation. */
+/**
+ * Creates and configures the gRPC channel builders for one {@code Connection}. The channels use
+ * TCP, Unix domain sockets or a simulated network.
+ */
 final class ChannelBuilders {
   private static final String TARGET = "rondo:///etcd";
 
   /**
-   * The builder of one channel.
+   * A configured builder for one channel.
    *
-   * @param ownLoops the event loops that end with that channel; null if it has none
+   * @param ownLoops the event loops that belong to this channel alone and must be closed with it,
+   *     or null if there are none
    */
   record ChannelSetup(ManagedChannelBuilder<?> builder, @Nullable EventLoopGroup ownLoops) {}
 
   private final ChannelContext context;
   private final Supplier<List<Endpoint>> endpoints;
-  private final @Nullable SharedEventLoops sharedLoops; // only for TCP
+  private final @Nullable SharedEventLoops sharedLoops; // null unless the channels use TCP
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
   ChannelBuilders(ChannelContext context, Supplier<List<Endpoint>> endpoints) {
@@ -48,9 +52,11 @@ final class ChannelBuilders {
   }
 
   /**
-   * Sets up a channel with Rondo's settings, which the user's tuning may then change.
+   * Configures a builder with Rondo's settings, and then applies the application's {@code
+   * GrpcTuning}, which may override them.
    *
-   * @param needsOwnLoops whether the event loops that channels share have ended or are blocked
+   * @param needsOwnLoops whether the channel needs its own event loop, because the shared event
+   *     loops have terminated or are blocked
    */
   ChannelSetup setUp(boolean needsOwnLoops) {
     Environment simulated = context.settings().environment();
@@ -68,7 +74,7 @@ final class ChannelBuilders {
       builder
           .eventLoopGroup(ownLoops)
           .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-          .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC sets it, and Netty would warn
+          .withOption(ChannelOption.SO_KEEPALIVE, null); // unset gRPC's default, or Netty warns
     } else {
       sharedLoops.addTo(builder);
       int connectMillis = Math.toIntExact(context.settings().connectTimeout().toMillis());
@@ -102,19 +108,22 @@ final class ChannelBuilders {
         .nameResolverFactory(new EndpointResolverProvider(endpoints))
         .userAgent(context.settings().userAgent())
         .disableServiceConfigLookUp()
-        .disableRetry() // see RetryRules; gRPC's own layer takes 1.4 kB for each call
-        .directExecutor() // our listeners never block; code that may has its own executor
+        .disableRetry() // Rondo retries (see RetryRules); gRPC's retry layer costs 1.4 kB per call
+        .directExecutor() // Rondo's listeners never block; blocking code has its own executor
         .offloadExecutor(context.blockingExecutor())
         .idleTimeout(Integer.MAX_VALUE, TimeUnit.DAYS) // endpoints stay connected between calls
         .maxInboundMessageSize(context.settings().maxResponseBytes());
   }
 
-  /** Returns whether one of the event loops that channels share has ended. */
+  /** Returns whether one of the shared event loops has terminated. */
   boolean hasEndedEventLoop() {
     return sharedLoops != null && sharedLoops.hasEndedLoop();
   }
 
-  /** Ends what the channels have shared, and waits for that. Call it once. */
+  /**
+   * Releases the shared event loops. If no other {@code Connection} uses them, waits for them to
+   * terminate. Must be called only once.
+   */
   void close() {
     if (sharedLoops != null) {
       sharedLoops.close();

@@ -22,12 +22,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One {@link ManagedChannel} with its balancer, until gRPC gives it up. Thread-safe. */
+/**
+ * One gRPC {@link ManagedChannel} together with its {@link EndpointBalancer}. When the channel
+ * fails permanently, {@link ChannelKeeper} replaces it with a new generation. Thread-safe.
+ */
 final class ChannelGeneration {
-  /** How long gRPC may take to end the remaining calls of a channel that is over. */
+  /**
+   * How long gRPC gets to fail the remaining calls of a failed or closed channel, before the client
+   * fails those calls itself.
+   */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** Tells channels apart whose schedulers are simulated, and draw the same ids. */
+  /**
+   * A counter that keeps the names of balancer providers unique. The random ID is not enough,
+   * because simulated schedulers can generate the same random numbers.
+   */
   private static final AtomicLong CHANNELS = new AtomicLong();
 
   private final ChannelContext context;
@@ -40,13 +49,14 @@ final class ChannelGeneration {
   private final @Nullable EventLoopGroup ownLoops;
   private final long madeAt;
   private volatile @Nullable EndpointBalancer balancer;
-  private volatile boolean hasFailed; // so gRPC has given up the channel without a balancer
+  private volatile boolean hasFailed; // the balancer could not be created, which fails the channel
 
   /**
-   * Creates a channel that does not connect yet.
+   * Creates a channel without connecting it.
    *
-   * @param onOver is called whenever the channel is found not to work any more
-   * @param onLoopEnded is called when one of its event loops has ended or is blocked
+   * @param onOver is called, possibly more than once, when the channel has stopped working
+   *     permanently
+   * @param onLoopEnded is called when one of the channel's event loops has terminated or is blocked
    */
   ChannelGeneration(
       ChannelContext context,
@@ -68,7 +78,7 @@ final class ChannelGeneration {
     this.madeAt = context.scheduler().nanoTime();
   }
 
-  /** Starts to connect. */
+  /** Starts connecting. */
   void start() {
     ContextClassLoaderGuard.start(() -> channel.getState(true));
   }
@@ -85,7 +95,10 @@ final class ChannelGeneration {
     return context.scheduler().since(madeAt);
   }
 
-  /** Runs {@code action} in gRPC's synchronization context, if there is a balancer. */
+  /**
+   * Runs {@code action} in gRPC's synchronization context. Does nothing if gRPC has not created the
+   * balancer yet.
+   */
   void run(Consumer<EndpointBalancer> action) {
     EndpointBalancer made = balancer;
     if (made != null) {
@@ -93,7 +106,10 @@ final class ChannelGeneration {
     }
   }
 
-  /** Reads from the balancer on this thread. Returns {@code otherwise} while there is none. */
+  /**
+   * Applies {@code reader} to the balancer on the calling thread. Returns {@code otherwise} if gRPC
+   * has not created the balancer yet.
+   */
   <T> T read(Function<EndpointBalancer, T> reader, T otherwise) {
     EndpointBalancer made = balancer;
     return made == null ? otherwise : reader.apply(made);
@@ -104,21 +120,25 @@ final class ChannelGeneration {
         .allMatch(status -> status.state() == State.CONNECTED);
   }
 
-  /** Returns whether the channel can carry no more calls. Needs no memory. */
+  /**
+   * Returns whether the channel has stopped working permanently. Allocates no memory, so it also
+   * works when the heap is full.
+   */
   boolean isOver() {
     EndpointBalancer made = balancer;
     return hasFailed || (made != null && (made.hasNoEventLoops() || made.isGivenUp()));
   }
 
-  /** Closes all connections; calls in flight fail. */
+  /** Closes all TCP connections. Calls in flight fail. */
   void shutDown() {
     ContextClassLoaderGuard.start(channel::shutdownNow);
     provider.deregister();
   }
 
   /**
-   * Waits until all connections are closed. If their event loops ended before, gRPC would log
-   * failures. An interrupt before the wait does not end it.
+   * Waits up to 1 s for all TCP connections to close. Call this before closing the event loops,
+   * because gRPC logs errors if the event loops terminate first. The method also waits if the
+   * thread has already been interrupted, and preserves the interrupt status.
    */
   void awaitTermination() {
     boolean isInterrupted = Thread.interrupted();
@@ -133,9 +153,9 @@ final class ChannelGeneration {
   }
 
   /**
-   * Waits for a moment, and then ends the calls that gRPC has left behind. It cannot use a timer:
-   * those of a closed connection never fire, and the JDK's own timer thread would keep the class
-   * loader of an undeployed application in memory.
+   * Sleeps for {@link #GRACE}, and then fails any calls that gRPC has left unfinished. This method
+   * cannot use a timer: the timers of a closed {@code Connection} never fire, and the JDK's own
+   * timer thread would keep the class loader of an undeployed application in memory.
    */
   void endLeftoverCalls() {
     try {
@@ -149,18 +169,19 @@ final class ChannelGeneration {
   /**
    * Creates the balancer of one channel when gRPC requests it.
    *
-   * <p>gRPC finds balancers by name in one registry for the whole process, which may contain
-   * several copies of this library: of two web applications, or from before and after a
-   * redeployment. So each channel registers a provider with a unique name, and removes it when it
-   * closes.
+   * <p>gRPC looks up balancers by name in a process-wide registry. The process may contain several
+   * copies of this library, for example in two web applications, or from before and after a
+   * redeployment. Each channel therefore registers its own provider under a unique name, and
+   * removes the provider when the channel is closed.
    */
   private final class BalancerProvider extends LoadBalancerProvider {
     private final long id = context.scheduler().random().nextLong(1, Long.MAX_VALUE);
     private final String name = "dev.rondo.etcd-" + id + "-" + CHANNELS.incrementAndGet();
 
     /**
-     * Builds the channel that uses this provider. Some versions of gRPC look up the provider now,
-     * others each time the endpoints change.
+     * Registers this provider, and builds the channel that uses it. The provider must stay
+     * registered afterwards: some gRPC versions look it up only while building the channel, but
+     * others look it up each time the endpoints change.
      */
     ManagedChannel build(ManagedChannelBuilder<?> builder) {
       LoadBalancerRegistry.getDefaultRegistry().register(this);
@@ -183,7 +204,7 @@ final class ChannelGeneration {
 
     @Override
     public int getPriority() {
-      return 5; // the default that gRPC recommends; the name is unique
+      return 5; // gRPC's recommended default; irrelevant here, because the name is unique
     }
 
     @Override

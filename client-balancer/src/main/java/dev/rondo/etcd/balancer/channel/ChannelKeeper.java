@@ -16,37 +16,49 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Keeps a working {@link ManagedChannel}, and replaces it when gRPC gives it up. gRPC does so
- * permanently ("panic mode") when anything throws in the channel's synchronization context, such as
- * an {@link OutOfMemoryError}. If that has also ended the event loops that all channels share, the
- * new channel gets its own event loop. Thread-safe.
+ * Holds the current gRPC {@link ManagedChannel}, and replaces it when it has failed or is stuck.
+ * Thread-safe.
+ *
+ * <p>gRPC fails a channel permanently ("panic mode") when any task in the channel's synchronization
+ * context throws, for example an {@link OutOfMemoryError}. If the error has also terminated the
+ * event loops that all channels share, the new channel gets its own event loop.
  */
 final class ChannelKeeper {
   private static final Logger log = ConnectionLog.get();
 
-  /** A channel that fails after this time may be replaced immediately again. */
+  /** How long a channel must have lasted for the backoff between replacements to be reset. */
   private static final Duration STABLE = Duration.ofMinutes(1);
 
-  /** The maximum time for which a channel that fails at once is kept, with gRPC's reason. */
+  /**
+   * The maximum backoff between replacements, if each new channel fails soon after its creation.
+   * During the backoff, the failed channel stays in place, so that calls fail with gRPC's reason.
+   */
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
-  /** How soon a channel that is over is replaced if no call needs it. */
+  /**
+   * How soon a failed channel is replaced in the background. A new call does not wait for this
+   * delay, but replaces the channel itself.
+   */
   private static final Duration IDLE_REPLACE_DELAY = Duration.ofMillis(100);
 
-  /** How often the channel is checked, because a full heap keeps it from reporting its end. */
+  /**
+   * How often the channel is checked for failure. Polling is needed because a channel may be unable
+   * to report its failure when the heap is full.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   private final ChannelContext context;
   private final KnownCluster cluster;
   private final ChannelBuilders builders;
   private final ReentrantLock lock = new ReentrantLock();
-  private final AtomicBoolean hasWarned = new AtomicBoolean(); // since the last replacement
+  private final AtomicBoolean hasWarned = new AtomicBoolean(); // reset by each replacement
   private final Backoff backoff; // guarded by the lock
-  private Duration minAge = Duration.ZERO; // before the current one is replaced; likewise guarded
+  // How old the current channel must be before it may be replaced. Guarded by the lock.
+  private Duration minAge = Duration.ZERO;
   private volatile ChannelGeneration current; // written under the lock
   private volatile boolean isClosed; // written under the lock
 
-  /** Creates the first channel, which does not connect yet. */
+  /** Creates the first channel without connecting it. */
   ChannelKeeper(ChannelContext context, KnownCluster cluster, Supplier<List<Endpoint>> endpoints) {
     this.context = context;
     this.cluster = cluster;
@@ -60,7 +72,7 @@ final class ChannelKeeper {
     }
   }
 
-  /** Starts to connect, and to check the channel until the scheduler is closed. */
+  /** Starts connecting, and starts the periodic check, which runs until the scheduler is closed. */
   void start() {
     current.start();
     context.scheduler().every(CHECK_INTERVAL, Runnable::run, this::check);
@@ -71,12 +83,15 @@ final class ChannelKeeper {
         context, cluster, builders.setUp(needsOwnLoops), this::over, this::eventLoopEnded);
   }
 
-  /** Returns the current channel, which may be over. */
+  /** Returns the current channel, even if it has failed. */
   ChannelGeneration current() {
     return current;
   }
 
-  /** Returns the current channel, after replacing it if it is over. */
+  /**
+   * Returns the current channel, after replacing it if it has failed. If the replacement is not
+   * possible yet, returns the failed channel.
+   */
   ChannelGeneration working() {
     ChannelGeneration now = current;
     if (!now.isOver() || isClosed) {
@@ -84,21 +99,26 @@ final class ChannelKeeper {
     }
     try {
       return replace(now, now.read(EndpointBalancer::hasNoEventLoops, false));
-    } catch (RuntimeException e) { // it may come from the application's GrpcTuning
+    } catch (RuntimeException e) { // for example, from the application's GrpcTuning
       if (!hasWarned.getAndSet(true)) {
         log.warn("cannot replace the gRPC channel that has failed; the client keeps trying", e);
       }
       return now;
-    } catch (Error e) { // such as an OutOfMemoryError, which a log line would only make worse
+    } catch (Error e) { // such as an OutOfMemoryError, which logging would only make worse
       return now;
     }
   }
 
-  /** Replaces a channel that is over, or that may be connecting on an event loop that has ended. */
+  /**
+   * The periodic check. Replaces the channel if it has failed. Also replaces it if a shared event
+   * loop has terminated and an endpoint is not connected, because the connection attempt may be
+   * stuck on that event loop.
+   */
   private void check() {
     ChannelGeneration now = working();
-    now.start(); // in case memory ran out while it replaced another one
-    // If gRPC fails to handle a failure, the tasks behind it wait until another one is added.
+    now.start(); // in case replace() ran out of memory before it started the new channel
+    // If gRPC's own exception handler throws, the remaining tasks in the synchronization context
+    // stay queued until another task is added. This empty task makes them run.
     now.run(balancer -> {});
     if (now.ownLoops() == null && builders.hasEndedEventLoop() && !now.isFullyConnected()) {
       replace(now, true);
@@ -113,7 +133,10 @@ final class ChannelKeeper {
     }
   }
 
-  /** Tries to replace a channel that is over, until this or a call has replaced it. */
+  /**
+   * Keeps trying to replace a failed channel in the background, until it has been replaced here or
+   * by a call.
+   */
   private void replaceLater(ChannelGeneration gone) {
     Runnable replace =
         () -> {
@@ -124,14 +147,17 @@ final class ChannelKeeper {
     context.scheduler().after(IDLE_REPLACE_DELAY, replace);
   }
 
-  /** Replaces a channel whose event loop has ended or is blocked. Called on any thread. */
+  /**
+   * Replaces a channel whose event loop has terminated or is blocked. May be called on any thread.
+   */
   private void eventLoopEnded(ChannelGeneration gone) {
     context.blockingExecutor().execute(() -> replace(gone, true));
   }
 
   /**
-   * Replaces a channel, unless that has to wait because others have failed soon before. Calls fail
-   * with gRPC's reason meanwhile, and are retried.
+   * Replaces the channel {@code gone}, and returns the current channel. If channels have been
+   * failing in quick succession, does nothing until {@code gone} has reached {@link #minAge}. In
+   * the meantime, call attempts fail with gRPC's reason and are retried.
    */
   private ChannelGeneration replace(ChannelGeneration gone, boolean needsLoops) {
     ChannelGeneration next;

@@ -46,8 +46,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Keeps an {@link EndpointConnector} for each endpoint, and has a new picker published whenever a
- * connection, a verdict or the leader changes.
+ * Rondo's gRPC load balancer. It keeps an {@link EndpointConnector} for each endpoint, and owns the
+ * components that monitor the members' health, the etcd leader and alarms. Whenever a connection, a
+ * verdict or the leader changes, it gives gRPC a new picker through {@link PickerPublisher}.
+ *
+ * <p>Methods run in gRPC's synchronization context, unless their comment says otherwise.
  */
 final class EndpointBalancer extends LoadBalancer {
   private final Helper helper;
@@ -66,14 +69,15 @@ final class EndpointBalancer extends LoadBalancer {
   private final ReplacementQueue replacements = new ReplacementQueue();
   private final Runnable onOver;
   private final AtomicBoolean isPickDue = new AtomicBoolean();
-  private volatile Map<Endpoint, EndpointConnector> connectors = Map.of(); // in the list's order
+  private volatile Map<Endpoint, EndpointConnector> connectors = Map.of(); // in list order
   private volatile boolean hasChoice = true;
   private volatile boolean isShutDown;
 
   /**
    * Creates a balancer without connections.
    *
-   * @param onOver runs when gRPC has shut the balancer down, or has no event loop left
+   * @param onOver runs when gRPC has shut the balancer down, or when the channel's event loops have
+   *     terminated
    */
   EndpointBalancer(
       Helper helper,
@@ -150,24 +154,28 @@ final class EndpointBalancer extends LoadBalancer {
     return leaders;
   }
 
-  /** Returns the context in which all methods run that do not say otherwise. */
+  /**
+   * Returns the synchronization context in which the balancer runs. May be called on any thread.
+   */
   MonitoredContext synchronization() {
     return synchronization;
   }
 
-  /** Uses the endpoints of {@link EndpointResolverProvider}, which may be the same as before. */
+  /**
+   * Receives the endpoint list from {@link EndpointResolverProvider}. The list may be unchanged.
+   */
   @Override
   public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
     List<Endpoint> wanted =
         Objects.requireNonNull(resolved.getAttributes().get(EndpointResolverProvider.ENDPOINTS));
-    // if there are none yet, calls wait until an endpoint source provides some
+    // The list is empty until discovery has found endpoints. Calls wait in the meantime.
     if (!wanted.isEmpty() && !wanted.equals(List.copyOf(connectors.keySet()))) {
       replace(wanted);
     }
     return Status.OK;
   }
 
-  /** Resolves the endpoints again, and then runs {@code whenInUse}. */
+  /** Makes the resolver deliver the latest endpoint list, and runs {@code whenInUse} afterwards. */
   void updateEndpoints(Runnable whenInUse) {
     helper.refreshNameResolution();
     synchronization.execute(whenInUse);
@@ -188,7 +196,8 @@ final class EndpointBalancer extends LoadBalancer {
     connectors = after;
     context.admission().endpointsChanged(after);
     search.endpointsChanged();
-    // the first stream takes the first connection, which should differ from client to client
+    // Start with a random endpoint. The first stream uses whichever connection is ready first, and
+    // that should not be the same member for all clients.
     Collections.rotate(made, channel.scheduler().random().nextInt());
     made.forEach(EndpointConnector::connect);
     changed();
@@ -197,7 +206,7 @@ final class EndpointBalancer extends LoadBalancer {
         .forEach(EndpointConnector::close);
   }
 
-  /** Handles a change of the state of a connector. */
+  /** Called when the state or the members of a connector have changed. */
   private void changed() {
     alarms.update();
     verdictChanged();
@@ -258,25 +267,32 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   /**
-   * Returns false if a call that starts now will have only one member to go to. Called on any
-   * thread.
+   * Returns whether a new call may have more than one member to choose from. Returns false only if
+   * exactly one member is connected, that connection does not lead to an L7 load balancer, and the
+   * client is not actively searching for more members. May be called on any thread.
    */
   boolean hasChoice() {
     return hasChoice;
   }
 
-  /** Looks for the members that are missing at once, because a call waits for one of them. */
+  /**
+   * Restarts the search for unconnected members without backoff, because a call is waiting for one
+   * of those members.
+   */
   void lookAgain() {
     search.restart();
     updateSearch();
   }
 
-  /** Ends long backoffs, because a call needs a member that is not connected. */
+  /** Cuts long reconnect backoffs short, because a call needs a member that is not connected. */
   void retryOverdue() {
     connectors.values().forEach(EndpointConnector::retryIfOverdue);
   }
 
-  /** Returns whether no endpoint was ever reached, and waiting will not change that. */
+  /**
+   * Returns whether the client has never reached the cluster, and every endpoint has failed for a
+   * reason that waiting will not fix.
+   */
   private boolean isMisconfigured() {
     return !context.cluster().wasReached()
         && !connectors.isEmpty()
@@ -284,8 +300,9 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   /**
-   * Has gRPC pick again for all waiting calls, because some of them may use a stream now. Called on
-   * any thread, and often: one pick serves all streams that became free before it.
+   * Makes gRPC run the picker again for all waiting calls, because an HTTP/2 stream has become
+   * available under the server's limit. This method is called frequently and on any thread, so
+   * invocations are coalesced: one new picker covers all streams that have become available so far.
    */
   private void pickAgain() {
     if (isPickDue.compareAndSet(false, true)) {
@@ -304,15 +321,15 @@ final class EndpointBalancer extends LoadBalancer {
     return connected.stream().map(ConnectedMember::connection).toList();
   }
 
-  /** Handles a new token, with which members may report more. */
+  /** See {@link EndpointChannel#tokenChanged}. */
   void tokenChanged() {
     members().forEach(ConnectedMember::probeWithToken);
     search.tokenChanged();
   }
 
-  /** Replaces all connections with ones that use the current credentials. */
+  /** Replaces all TCP connections with new ones that use the current TLS credentials. */
   void replaceConnections() {
-    if (!isShutDown) { // gRPC would throw
+    if (!isShutDown) { // gRPC throws if a subchannel is created after the shutdown
       replacements.replace(connectors.values());
     }
   }
@@ -326,26 +343,24 @@ final class EndpointBalancer extends LoadBalancer {
     }
     member.onRefusal(code);
     if (!member.hasLeaderInfo() && publisher.leader().equals(Optional.of(key))) {
-      leaders.probeAll(); // only the others have said that it leads
+      leaders.probeAll(); // only the other members have reported this member as the leader
     }
   }
 
   /**
-   * Returns the status of all endpoints, in the order of the endpoint list. Called on any thread.
+   * Returns the status of all endpoints, in the order of the endpoint list. May be called on any
+   * thread.
    */
   List<ConnectorStatus> statuses() {
     return connectors.values().stream().map(EndpointConnector::connectorStatus).toList();
   }
 
-  /** Returns the members that are connected. Called on any thread. */
+  /** Returns the connected members. May be called on any thread. */
   List<MemberKey> memberKeys() {
     return members().map(ConnectedMember::key).toList();
   }
 
-  /**
-   * Returns whether a member besides these is connected that no other has overtaken. Called on any
-   * thread.
-   */
+  /** See {@link EndpointChannel#hasUsableMemberBeyond}. May be called on any thread. */
   boolean hasUsableMemberBeyond(Set<MemberKey> avoided) {
     return members()
         .anyMatch(
@@ -354,7 +369,10 @@ final class EndpointBalancer extends LoadBalancer {
                     && !RoutingRules.isOvertaken(member.connection().health().verdict()));
   }
 
-  /** Returns whether no connected member sees a leader. Called on any thread. */
+  /**
+   * Returns whether every connected member has reported that it has no leader. Also returns true if
+   * no member is connected. May be called on any thread.
+   */
   boolean isLeaderless() {
     return members().allMatch(member -> member.connection().health().isLeaderless());
   }
@@ -363,34 +381,37 @@ final class EndpointBalancer extends LoadBalancer {
     return connectors.values().stream().flatMap(connector -> connector.pool().members().stream());
   }
 
-  /** Returns whether gRPC has shut this balancer down, or should have. Called on any thread. */
+  /**
+   * Returns whether gRPC has shut this balancer down, or a task in the synchronization context has
+   * thrown an exception. In both cases, the channel must be replaced. May be called on any thread.
+   */
   boolean isGivenUp() {
     return isShutDown || synchronization.hasFailed();
   }
 
   /**
-   * Returns whether gRPC has no event loop left. Event loops end when the process is out of memory.
-   * Called on any thread.
+   * Returns whether the channel's event loops have terminated, which can happen when the process
+   * runs out of memory. May be called on any thread.
    */
   boolean hasNoEventLoops() {
     return helper.getScheduledExecutorService().isShutdown();
   }
 
-  /** Fails all calls, because no endpoint can be found. */
+  /** Fails all calls with {@code error}, because the client cannot find any endpoints. */
   @Override
   public void handleNameResolutionError(Status error) {
     publisher.failAll(error);
     channel.listener().onChange();
   }
 
-  /** Ends all remaining calls, because gRPC has no thread left that would. */
+  /** Fails all remaining calls, for the case that gRPC has no thread left to do so. */
   void endCalls() {
     monitor.endCalls();
   }
 
   @Override
   public void shutdown() {
-    isShutDown = true; // first, because the rest may fail without memory
+    isShutDown = true; // set first, because the rest may throw an OutOfMemoryError
     search.stop();
     overview.stop();
     connectors.values().forEach(EndpointConnector::close);

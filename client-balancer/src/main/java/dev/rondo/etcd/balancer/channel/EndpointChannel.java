@@ -24,9 +24,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A channel over all endpoints of a connection, with its own balancer and credentials. Thread-safe.
+ * The channel on which a {@code Connection} sends its calls to all of its endpoints. It has its own
+ * load balancer and credentials, and is the entry point to this package. Thread-safe.
  *
- * <p>It outlives gRPC's channels, which a {@link ChannelKeeper} replaces.
+ * <p>This object lasts as long as the {@code Connection}. The underlying gRPC channel may not:
+ * {@link ChannelKeeper} replaces that channel if it fails.
  */
 public final class EndpointChannel {
   private final ConnectionSettings settings;
@@ -36,9 +38,10 @@ public final class EndpointChannel {
   private volatile boolean isIncompatible;
 
   /**
-   * Creates a channel that does not connect before {@link #start}.
+   * Creates a channel, which does not connect until {@link #start} is called.
    *
-   * @param endpoints may be empty; calls then wait for {@link #endpoints(List)}
+   * @param endpoints the initial endpoints. If the list is empty, calls wait until {@link
+   *     #endpoints(List)} provides some.
    */
   public EndpointChannel(ChannelContext context, List<Endpoint> endpoints) {
     this.settings = context.settings();
@@ -46,7 +49,7 @@ public final class EndpointChannel {
     this.keeper = new ChannelKeeper(context, cluster, this::endpoints);
   }
 
-  /** Starts to connect all endpoints. */
+  /** Starts connecting to all endpoints. */
   public void start() {
     cluster.store().onReplaced(this::storeReplaced);
     keeper.start();
@@ -58,8 +61,9 @@ public final class EndpointChannel {
   }
 
   /**
-   * Creates a call that ignores the cancellation and the deadline of the caller's {@link Context}:
-   * a request that a gRPC service sends to etcd continues after the service has responded.
+   * Creates a gRPC call that ignores the cancellation and the deadline of the caller's {@link
+   * Context}. If the application is itself a gRPC service, its request to etcd therefore continues
+   * after the service has responded to its own client.
    */
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
     Context callers = Context.current();
@@ -76,8 +80,9 @@ public final class EndpointChannel {
   }
 
   /**
-   * Replaces the endpoints with others of the same scheme, and waits until calls use them. That is
-   * immediate unless gRPC's threads are blocked; the wait ends after one second.
+   * Replaces the endpoint list, and waits up to 1 s until new calls use it. The change normally
+   * takes effect immediately, unless gRPC's threads are blocked. The new endpoints must have the
+   * same scheme as the old ones.
    */
   public void endpoints(List<Endpoint> endpoints) {
     this.endpoints = endpoints;
@@ -88,18 +93,24 @@ public final class EndpointChannel {
     try {
       var unused = inUse.await(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the list will be used, only later
+      Thread.currentThread().interrupt(); // the new list still takes effect, only later
     }
   }
 
-  /** Fails all calls, because a library is missing or incompatible and no endpoint can be found. */
+  /**
+   * Fails all calls, because a missing or incompatible library keeps the client from discovering
+   * any endpoints.
+   */
   public void fail(LinkageError error) {
     isIncompatible = true;
     Status failure = FailureReason.incompatibleLibrary(error);
     keeper.working().run(balancer -> balancer.handleNameResolutionError(failure));
   }
 
-  /** Returns whether no endpoint can be found because a library is missing or incompatible. */
+  /**
+   * Returns whether a missing or incompatible library keeps the client from discovering any
+   * endpoints.
+   */
   public boolean isIncompatible() {
     return isIncompatible;
   }
@@ -110,8 +121,8 @@ public final class EndpointChannel {
   }
 
   /**
-   * Replaces all connections with ones that use the current credentials, one endpoint at a time.
-   * Unary calls complete on the old connections; streams are evicted.
+   * Replaces all TCP connections with new ones that use the current TLS credentials, one endpoint
+   * at a time. Unary calls complete on the old connections, and streams are evicted.
    */
   public void replaceConnections() {
     ContextClassLoaderGuard.start(() -> keeper.working().run(EndpointBalancer::replaceConnections));
@@ -127,49 +138,66 @@ public final class EndpointChannel {
     return keeper.current().read(EndpointBalancer::statuses, List.of());
   }
 
-  /** Returns the members that are connected. */
+  /** Returns the connected members. */
   public List<MemberKey> members() {
     return keeper.current().read(EndpointBalancer::memberKeys, List.of());
   }
 
-  /** Returns whether calls could go to another member than these. */
+  /**
+   * Returns whether a member outside {@code avoided} is connected and usable. A member with the
+   * verdict {@code BEHIND}, {@code ISOLATED} or {@code SILENT} does not count as usable.
+   */
   public boolean hasUsableMemberBeyond(Set<MemberKey> avoided) {
     return keeper.current().read(balancer -> balancer.hasUsableMemberBeyond(avoided), false);
   }
 
-  /** Returns whether a read may find a second member for its copy. */
+  /** Returns whether there may be a second member to which a hedged read could be sent. */
   public boolean hasChoice() {
     return endpoints.size() > 1 || keeper.current().read(EndpointBalancer::hasChoice, true);
   }
 
-  /** Looks for the members that are missing at once, because a call waits for one of them. */
+  /**
+   * Restarts the search for unconnected members without backoff, because a call is waiting for one
+   * of those members.
+   */
   public void lookAgain() {
     keeper.current().run(EndpointBalancer::lookAgain);
   }
 
-  /** Prepares for a pinned call, whose member may have come back during a long backoff. */
+  /**
+   * Prepares for a call that is pinned to one member or endpoint. If that target is not connected,
+   * long reconnect backoffs are cut short, because the target may have come back in the meantime.
+   */
   public void prepareFor(Pin pin) {
     if (members().stream().noneMatch(pin::allows)) {
       keeper.current().run(EndpointBalancer::retryOverdue);
     }
   }
 
-  /** Returns whether this member is a follower, or one of several whose leader is unknown. */
+  /**
+   * Returns whether this member may be a follower. That is the case if another member is known to
+   * be the leader, or if the leader is unknown and there may be several members.
+   */
   public boolean mayBeFollower(MemberKey member) {
     long leader = cluster.leader().leaderId();
     return leader == 0 ? hasChoice() : leader != member.memberId();
   }
 
-  /** Returns the member to which all writes go; empty if there is none, or several. */
+  /**
+   * Returns the member to which all writes are currently routed. Returns empty if writes have no
+   * single target, or if there is no other voting member to choose from.
+   */
   public Optional<MemberKey> leader() {
     return keeper.current().read(balancer -> balancer.publisher().leader(), Optional.empty());
   }
 
   /**
-   * Replaces a gRPC channel that no longer ends calls. The new one has its own event loop, because
-   * the shared ones have ended or are blocked.
+   * Replaces a gRPC channel that is stuck, which means that it no longer completes or fails calls.
+   * The new channel gets its own event loop, because the shared event loops have terminated or are
+   * blocked.
    *
-   * @param nanos for how long a call has been in flight; a channel that is younger is not replaced
+   * @param nanos how long the stuck call has been in flight. If the current channel was created
+   *     more recently, the call belongs to an earlier channel, and nothing is replaced.
    */
   public void replaceStuck(long nanos) {
     keeper.replaceStuck(nanos);
@@ -188,25 +216,36 @@ public final class EndpointChannel {
     return keeper.current().read(EndpointBalancer::isLeaderless, false);
   }
 
-  /** Returns whether members take calls, but those for the leader have to wait. */
+  /**
+   * Returns whether voting members are available for calls, but calls that need the leader have to
+   * wait.
+   */
   public boolean awaitsLeader() {
     return keeper.current().read(balancer -> balancer.publisher().awaitsLeader(), false);
   }
 
-  /** Handles the Raft term of a response. */
+  /**
+   * Takes note of the Raft term in a response. A new term indicates an etcd election, so the client
+   * then asks the members for the new leader.
+   */
   public void observeTerm(long seen) {
     if (cluster.leader().isNewTerm(seen)) {
       keeper.current().run(balancer -> balancer.leaders().probeAll());
     }
   }
 
-  /** Handles a new token, with which members may report more. */
+  /**
+   * Called when the client has a new token. Members that have given an incomplete status report are
+   * probed again, because some etcd versions report their full status only to authenticated users.
+   */
   public void tokenChanged() {
     keeper.current().run(EndpointBalancer::tokenChanged);
   }
 
   /**
-   * Handles a refusal that may show a learner, a change of the leader, or a member that is gone.
+   * Called when a member has rejected a request. If the error suggests that the member is a
+   * learner, that the leader has changed, or that the member is gone, the client updates its
+   * information about the member.
    */
   public void refused(MemberKey member, Code code) {
     if (ConnectedMember.mayShowChange(code)) {
@@ -214,14 +253,17 @@ public final class EndpointChannel {
     }
   }
 
-  /** Blocks for a moment, and then ends the calls that gRPC has not ended after {@link #close}. */
+  /**
+   * Blocks for 1 s, and then fails any calls that gRPC has left unfinished after {@link #close}.
+   */
   public void endLeftoverCalls() {
     keeper.current().endLeftoverCalls();
   }
 
   /**
-   * Closes all connections; calls in flight fail. Waits until the event loops have ended that no
-   * other connection uses, because they need the class loader of the application until then.
+   * Closes all TCP connections, which fails the calls in flight. Waits for the termination of the
+   * event loops that no other {@code Connection} uses, because they need the application's class
+   * loader until they have terminated.
    */
   public void close() {
     keeper.close();

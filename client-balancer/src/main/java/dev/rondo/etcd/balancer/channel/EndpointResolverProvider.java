@@ -13,9 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the target of a channel to the endpoints of its connection, whether these were given or
- * found. {@link EndpointBalancer} gets them as an attribute, not as addresses, because each
- * connector looks up its host whenever it connects. Registered with one channel only.
+ * A gRPC name resolver that returns the current endpoints of a {@code Connection}, whether they
+ * were configured or discovered. It is registered with a single channel, not globally.
+ *
+ * <p>The resolver does no DNS lookups. It passes the endpoints to {@link EndpointBalancer} as an
+ * attribute instead of as addresses, because each connector looks up its host again whenever it
+ * connects.
  */
 final class EndpointResolverProvider extends NameResolverProvider {
   static final Attributes.Key<List<Endpoint>> ENDPOINTS =
@@ -37,7 +40,10 @@ final class EndpointResolverProvider extends NameResolverProvider {
     return "rondo";
   }
 
-  /** Returns no types, because the connectors create the addresses. */
+  /**
+   * Returns an empty set, because the socket addresses come from the connectors, not from this
+   * resolver.
+   */
   @Override
   public Collection<Class<? extends SocketAddress>> getProducedSocketAddressTypes() {
     return Set.of();
@@ -67,7 +73,9 @@ final class EndpointResolverProvider extends NameResolverProvider {
       refresh();
     }
 
-    /** Passes on the current endpoints. gRPC also calls this whenever a connection is lost. */
+    /**
+     * Delivers the current endpoints to gRPC. gRPC also calls this whenever a connection is lost.
+     */
     @Override
     public void refresh() {
       if (listener != null) {

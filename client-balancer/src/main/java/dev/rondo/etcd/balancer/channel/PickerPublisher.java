@@ -29,22 +29,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives gRPC a new picker whenever attempts have to go elsewhere, or fail for another reason. Runs
- * in gRPC's synchronization context, except for {@link #leader} and {@link #awaitsLeader}.
+ * Gives gRPC a new picker whenever the connections that calls may use have changed, or the errors
+ * of the unreachable endpoints have changed. Runs in gRPC's synchronization context, except for
+ * {@link #leader} and {@link #awaitsLeader}.
  */
 final class PickerPublisher {
   private final Helper helper;
   private final ContextTimers timers;
   private final Runnable onHeld;
-  // separate cursors, so that calls of each kind are spread evenly
+  // Each kind of call has its own strategy, and so its own round-robin position. This spreads the
+  // calls of each kind evenly.
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
-  private volatile PickTargets inEffect = PickTargets.NONE; // of the picker that new calls get
+  private volatile PickTargets inEffect = PickTargets.NONE; // of the picker that gRPC is using
   private @Nullable PickTargets published;
-  private @Nullable SubchannelPicker picker; // for the published targets
+  private @Nullable SubchannelPicker picker; // the picker for the published targets
   private Map<Endpoint, Code> publishedFailures = Map.of();
 
   PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy, Runnable onHeld) {
-    this.onHeld = () -> timers.schedule(onHeld, Duration.ZERO); // gRPC may pick under a lock
+    this.onHeld = () -> timers.schedule(onHeld, Duration.ZERO); // gRPC may hold a lock in a pick
     this.helper = helper;
     this.timers = timers;
     for (RequiredMember requiredMember : RequiredMember.values()) {
@@ -53,16 +55,18 @@ final class PickerPublisher {
   }
 
   /**
-   * Publishes a picker, unless it would do the same as the last one.
+   * Publishes a new picker, unless it would behave exactly like the previous picker.
    *
-   * @param misconfiguration why waiting for an endpoint is in vain; null if it is not
+   * @param misconfiguration the status with which calls fail immediately because all endpoints are
+   *     misconfigured, or null if calls should wait for a connection
    */
   void publish(
       PickTargets targets,
       Collection<EndpointConnector> connectors,
       @Nullable Status misconfiguration) {
     Map<Endpoint, Status> failures = new LinkedHashMap<>();
-    Map<Endpoint, Code> codes = new HashMap<>(); // descriptions may alternate between attempts
+    // Compare only the error codes, because the descriptions may alternate between attempts.
+    Map<Endpoint, Code> codes = new HashMap<>();
     for (EndpointConnector connector : connectors) {
       ConnectorStatus status = connector.connectorStatus();
       if (status.state() == State.DISCONNECTED) {
@@ -74,7 +78,7 @@ final class PickerPublisher {
     published = targets;
     publishedFailures = codes;
     if (isSame && misconfiguration == null) {
-      return; // with each new picker, gRPC picks again for all waiting calls
+      return; // a new picker would make gRPC pick again for all waiting calls
     }
     boolean isOutage = failures.size() == connectors.size();
     Optional<Status> incompatible =
@@ -90,11 +94,13 @@ final class PickerPublisher {
                 strategies,
                 timers.scheduler(),
                 onHeld);
-    // TRANSIENT_FAILURE would have no effect: the picker decides which calls wait and which fail
+    // An outage is not reported as TRANSIENT_FAILURE. That would have no effect, because the picker
+    // decides which calls wait and which calls fail.
     boolean isConnected = connectors.stream().anyMatch(EndpointConnector::isConnected);
     helper.updateBalancingState(
         isConnected ? ConnectivityState.READY : ConnectivityState.CONNECTING, picker);
-    timers.context().execute(() -> inEffect = targets); // gRPC may swap pickers in its own task
+    // gRPC may install the picker in a task of its own, so queue this update behind that task.
+    timers.context().execute(() -> inEffect = targets);
   }
 
   /** Fails all calls, because none of them can succeed. */
@@ -108,30 +114,36 @@ final class PickerPublisher {
     return new FixedResultPicker(PickResult.withDrop(why));
   }
 
-  /** Has the next {@link #publish} take effect. Returns false if all calls fail anyway. */
+  /**
+   * Forces the next {@link #publish} to create a new picker even if nothing has changed. Returns
+   * false if there is no picker to refresh, for example because {@link #failAll} is in effect.
+   */
   boolean invalidate() {
     boolean wasPublished = published != null;
     published = null;
     return wasPublished;
   }
 
-  /** Returns whether a call has found no connection among the current targets. */
+  /**
+   * Returns whether the current picker has made a call wait, because none of its connections was
+   * suitable.
+   */
   boolean hasHeldCall() {
     return picker instanceof EndpointPicker current && current.hasHeldCall();
   }
 
-  /** Returns the connections that new attempts get. */
+  /** Returns the connections that new call attempts may use. */
   PickTargets targets() {
     return published == null ? PickTargets.NONE : published;
   }
 
-  /** Returns whether members take calls, but those for the leader have to wait. */
+  /** See {@link EndpointChannel#awaitsLeader}. */
   boolean awaitsLeader() {
     PickTargets targets = inEffect;
     return targets.leader().isEmpty() && !targets.voters().isEmpty();
   }
 
-  /** Returns the member that gets all writes, although there are others. */
+  /** See {@link EndpointChannel#leader}. */
   Optional<MemberKey> leader() {
     PickTargets targets = inEffect;
     return targets.leader().size() == 1 && targets.voters().size() > 1

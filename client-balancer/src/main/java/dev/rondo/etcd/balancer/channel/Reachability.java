@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks whether the endpoints of a channel can be reached, and if not, why. */
+/**
+ * Tells whether the endpoints of a channel are reachable, and builds the error code and message for
+ * calls that cannot reach any endpoint.
+ */
 public final class Reachability {
   private final EndpointChannel channel;
   private final Supplier<Optional<String>> discoveryFailure;
@@ -23,8 +26,8 @@ public final class Reachability {
   /**
    * Creates a view of the endpoints of {@code channel}.
    *
-   * @param discoveryFailure returns why no endpoints were found; empty if the discovery did not
-   *     fail
+   * @param discoveryFailure returns why endpoint discovery has failed, or empty if it has not
+   *     failed
    */
   public Reachability(EndpointChannel channel, Supplier<Optional<String>> discoveryFailure) {
     this.channel = channel;
@@ -37,12 +40,12 @@ public final class Reachability {
         .anyMatch(status -> status.state() == State.CONNECTED);
   }
 
-  /** Returns whether a member is connected that is not in {@code visited}. */
+  /** Returns whether any connected member is not in {@code visited}. */
   public boolean isConnectedBeyond(Set<MemberKey> visited) {
     return !visited.containsAll(channel.members());
   }
 
-  /** Returns whether the last attempt to connect has failed for every endpoint. */
+  /** Returns whether the latest connection attempt has failed for every endpoint. */
   public boolean isOutage() {
     List<ConnectorStatus> statuses = channel.connectorStatuses();
     return !statuses.isEmpty()
@@ -50,8 +53,9 @@ public final class Reachability {
   }
 
   /**
-   * Returns the code for calls that reach no endpoint: the one with which all endpoints fail, such
-   * as {@link Code#NOT_ETCD}, or {@link Code#UNAVAILABLE}.
+   * Returns the error code for a call that cannot reach any endpoint. If all failed endpoints have
+   * the same code, such as {@link Code#NOT_ETCD}, that code is returned. Otherwise the result is
+   * {@link Code#UNAVAILABLE}. An incompatible library takes precedence over both.
    */
   public Code code() {
     return channel.isIncompatible() ? Code.INCOMPATIBLE_LIBRARY : code(channel.connectorStatuses());
@@ -67,15 +71,19 @@ public final class Reachability {
     return codes.size() == 1 ? codes.get(0) : Code.UNAVAILABLE;
   }
 
-  /** Returns whether members are connected, and all have lately said that they see no leader. */
+  /**
+   * Returns whether at least one member is connected, and all connected members have recently
+   * reported that they have no leader.
+   */
   public boolean isLeaderless() {
     return isConnected() && channel.isLeaderless();
   }
 
   /**
-   * Says that no endpoint could be reached, why, and what helps.
+   * Returns the error message "no endpoint could be reached", followed by the reason for each
+   * endpoint and by any advice.
    *
-   * @param within how long the caller waited, such as {@code " within PT5S"}, or empty
+   * @param within how long the caller has waited, such as {@code " within 5 s"}, or an empty string
    */
   public String unreachable(String within) {
     return unreachable(within, channel.connectorStatuses(), discoveryFailure.get());
@@ -96,7 +104,7 @@ public final class Reachability {
         + advice;
   }
 
-  /** Returns the status that ends calls because all of these endpoints are misconfigured. */
+  /** Returns the status with which calls fail when all endpoints are misconfigured. */
   static Status misconfiguration(List<ConnectorStatus> statuses) {
     return Status.UNAVAILABLE.withCause(
         new MisconfigurationException(
@@ -106,7 +114,10 @@ public final class Reachability {
             statuses.get(0).description().flatMap(EndpointFailure::cause).orElse(null)));
   }
 
-  /** Describes the state of each endpoint, and why no others were found. */
+  /**
+   * Describes the state of each endpoint, followed by the reason why endpoint discovery has failed,
+   * if it has.
+   */
   public String description() {
     return description(channel.connectorStatuses(), discoveryFailure.get());
   }

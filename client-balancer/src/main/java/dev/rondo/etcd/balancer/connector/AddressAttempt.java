@@ -22,16 +22,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to an endpoint at one of its addresses. It ends with a connection to an
- * identified member, or with a failure.
+ * An attempt to connect to an endpoint at one of its addresses, as part of a {@link
+ * ConnectAttempt}. It creates a gRPC subchannel, waits for the handshake, asks the member for its
+ * identity, and checks that the member belongs to the right cluster. The result is either a usable
+ * connection or a {@link ConnectFailure}.
+ *
+ * <p>After a success, this object continues to receive the subchannel's state changes, and tells
+ * the {@link EndpointPool} when the connection is lost.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 final class AddressAttempt {
 
+  /** The delay before the identity probe is sent again after a transient error. */
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
-  /** The next attempt to connect decides whether that cluster is admitted. */
+  /**
+   * The reason for dropping a connection on which a response had a different cluster ID. The next
+   * connection attempt decides whether the client accepts the new cluster.
+   */
   private static final Status OTHER_CLUSTER =
       Status.UNAVAILABLE.withDescription(
           "a response on this connection came from a different cluster; reconnecting");
@@ -42,9 +51,9 @@ final class AddressAttempt {
 
   private enum Phase {
     CONNECTING,
-    /** The connection is up, and the member is not admitted yet. */
+    /** The connection is established, but the member has not been identified and accepted yet. */
     IDENTIFYING,
-    /** The pool uses the connection. */
+    /** The attempt has succeeded, and the connection has been handed to the attempt's owner. */
     IN_PLACE,
     /** The attempt has failed, or was cancelled. */
     ABANDONED
@@ -52,7 +61,7 @@ final class AddressAttempt {
 
   private final EndpointPool pool;
   private final SocketAddress address;
-  private final boolean isAlone; // the connection is to be the only one of its endpoint
+  private final boolean isAlone; // true if this will be the endpoint's only connection
   private final BalancerContext context;
   private final ConnectAttempt owner;
   private final ServerVerification verification;
@@ -149,7 +158,10 @@ final class AddressAttempt {
     }
   }
 
-  /** Requests the identity of the member. The timeout of the attempt includes this probe. */
+  /**
+   * Asks the member for its identity, once the server's certificate has passed all checks. The
+   * connect timeout keeps running during this probe.
+   */
   private void identifyMember() {
     if (phase == Phase.CONNECTING) {
       phase = Phase.IDENTIFYING;
@@ -180,14 +192,15 @@ final class AddressAttempt {
     }
     Duration took = context.scheduler().since(start);
     if (report != null) {
-      timeout.cancel(); // the member has responded, but may have to wait for others
+      timeout.cancel(); // the cluster check may wait for other members, which is not a timeout
       admit(report, took);
     } else if (FailureReason.isForeign(status) || FailureReason.isProxyError(status)) {
       fail(ConnectFailure.of(status));
     } else if (took.compareTo(limit) >= 0 || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      timedOut(); // the probe's own deadline, which counts all time, came first
+      timedOut(); // the probe's deadline came first: unlike ConnectTimeout, it counts stalls
     } else if (FailureReason.code(status).isTransient()) {
-      context.timers().schedule(this::probe, PROBE_PAUSE); // it may be of another cluster
+      // Retry instead of using the member unidentified, because it may belong to another cluster.
+      context.timers().schedule(this::probe, PROBE_PAUSE);
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }
@@ -215,7 +228,10 @@ final class AddressAttempt {
     }
   }
 
-  /** More time helps only if the server has accepted the connection. */
+  /**
+   * Fails the attempt with a timeout. The next attempt gets a longer timeout only if the handshake
+   * had completed, because more time does not help if the server does not accept connections.
+   */
   private void timedOut() {
     pool.connectTimeout().requestEnded(/* hasExpired= */ phase == Phase.IDENTIFYING);
     fail(
@@ -231,9 +247,10 @@ final class AddressAttempt {
     }
   }
 
-  /** Cancels the attempt. */
+  /** Cancels the attempt, and closes its connection. */
   void cancel(Status why) {
-    boolean isHandshakeOver = phase == Phase.IDENTIFYING; // etcd logs one that is broken off
+    // Close the socket immediately only after the handshake, because etcd logs aborted handshakes.
+    boolean isHandshakeOver = phase == Phase.IDENTIFYING;
     end(Phase.ABANDONED);
     if (isHandshakeOver) {
       connection.discard(why);

@@ -14,17 +14,20 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The objects that all connectors of one balancer share.
+ * The objects that all {@link EndpointConnector}s of one {@code EndpointBalancer} share. A new
+ * context is created whenever the gRPC channel is replaced.
  *
- * @param synchronization the context in which all changes to endpoints run
+ * @param synchronization gRPC's synchronization context, in which all changes to endpoints run
  * @param probes sends probes to members
- * @param monitor judges the member of every connection
- * @param leaders finds the leader
- * @param cluster outlives the balancer
- * @param admission decides which members may be used
- * @param members returns those that are connected, behind any endpoint
+ * @param monitor checks the health of the member on each connection
+ * @param leaders finds the etcd leader
+ * @param cluster what the client knows about the cluster, which is kept when the gRPC channel is
+ *     replaced
+ * @param admission decides whether a member belongs to the right cluster, and so may be used
+ * @param members returns the connected members of all endpoints
  * @param onChange tells the balancer that a connector or its members have changed
- * @param onStreamFreed lets attempts start that have waited for a stream; runs on any thread
+ * @param onStreamFreed resumes the call attempts that are waiting because of the server's limit on
+ *     concurrent streams; may be run on any thread
  */
 public record BalancerContext(
     Helper helper,
@@ -44,12 +47,15 @@ public record BalancerContext(
     return channel.scheduler();
   }
 
-  /** Returns whether this member is connected, behind any endpoint. */
+  /** Returns whether the client is connected to this member through any endpoint. */
   boolean isConnectedTo(long memberId) {
     return members.get().anyMatch(member -> member.key().memberId() == memberId);
   }
 
-  /** Returns how many sound voters are connected; 0 if the leader is known, and not connected. */
+  /**
+   * Returns the number of healthy voting members that are connected. Returns 0 if the leader is
+   * known but not connected, so that the client then reconnects without a long backoff.
+   */
   long servingVoters() {
     long leader = leaders.leaderId();
     return leader != 0 && !isConnectedTo(leader)

@@ -15,17 +15,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What the channels of one connection get from it.
+ * The settings and services that a {@code Connection} provides to its gRPC channel. If the channel
+ * is replaced, the new channel gets the same context.
  *
- * @param scheme of all endpoints
- * @param credentials returns the current credentials of the client, and the authority of each
- *     endpoint
- * @param listener is notified of changes and events
+ * @param scheme the URL scheme, which all endpoints have in common
+ * @param credentials returns the client's current TLS credentials, which also determine the HTTP/2
+ *     authority of each endpoint
+ * @param listener is notified of status changes and events
  * @param hosts resolves host names
  * @param blockingExecutor runs tasks that block, such as host lookups
- * @param scheduler sends probes to members and runs timers
- * @param probeCredentials the user's token, for probes
- * @param allowsNewCluster see {@code ClusterAdmission}
+ * @param scheduler provides the clock and the timers, for example for probes
+ * @param probeCredentials provides the user's token for probes
+ * @param allowsNewCluster whether the client may switch to a new cluster ID; see {@code
+ *     ClusterAdmission}
  */
 public record ChannelContext(
     ConnectionSettings settings,
@@ -42,13 +44,19 @@ public record ChannelContext(
     blockingExecutor = task -> given.execute(() -> ContextClassLoaderGuard.start(task));
   }
 
-  /** Returns at least one address, in the order in which they should be tried. May block. */
+  /**
+   * Resolves the endpoint's host. Returns at least one address, in the order in which the addresses
+   * should be tried. May block.
+   */
   List<SocketAddress> addresses(Endpoint endpoint) throws UnknownHostException {
     Environment simulated = settings.environment();
     return simulated == null ? hosts.addresses(endpoint) : simulated.lookUp(endpoint);
   }
 
-  /** Returns what gRPC has to connect to, for one attempt at one of those addresses. */
+  /**
+   * Returns the address to pass to gRPC for one connection attempt. This is {@code address} itself,
+   * unless the network is simulated.
+   */
   SocketAddress dial(SocketAddress address) {
     Environment simulated = settings.environment();
     return simulated == null ? address : simulated.dial((InetSocketAddress) address);

@@ -5,16 +5,19 @@ import dev.rondo.etcd.balancer.endpoint.KnownMember;
 import java.util.List;
 
 /**
- * Listens to the balancer. Called in gRPC's synchronization context: methods must return quickly
- * and must not block.
+ * Receives status changes and events from the channel's load balancer. The methods are called in
+ * gRPC's synchronization context, so they must return quickly and must not block.
  */
 public interface ChannelListener {
   /** Called when the status of an endpoint or the endpoint list has changed. */
   void onChange();
 
-  /** Called with each event that users can observe. */
+  /** Called with each event that is to be delivered to the application. */
   void onEvent(ConnectionEvent event);
 
-  /** Called with the lasting verdicts, which may be the same as before. */
+  /**
+   * Called with the known members and their debounced verdicts, which leave out short-lived faults.
+   * The list may be the same as in the previous call.
+   */
   default void onMembers(List<KnownMember> members) {}
 }

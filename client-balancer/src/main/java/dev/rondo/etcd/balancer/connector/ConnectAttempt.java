@@ -20,30 +20,37 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to an endpoint. It looks up the host and tries its addresses with a short
- * delay between them, so that an unreachable address does not delay the others (as in RFC 8305,
- * "Happy Eyeballs"). A single address that hangs is tried again in the same way, because a balancer
- * may have chosen a frozen member. It notifies its owner of the first usable connection or of the
- * failure, unless it is cancelled.
+ * One attempt to connect to an endpoint. It looks up the host, and starts an {@link AddressAttempt}
+ * for each address. These attempts overlap and start a short time apart, so that an unreachable
+ * address does not hold up the others (as in RFC 8305, "Happy Eyeballs").
  *
- * <p>Runs in gRPC's synchronization context, except for the lookup.
+ * <p>If the host has only one address and the server there does not respond, further connections to
+ * that address may be opened in the same staggered way. The address may belong to a load balancer
+ * that has routed the first connection to a frozen member.
+ *
+ * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
+ * or the failure. Runs in gRPC's synchronization context, except for the host lookup.
  */
 final class ConnectAttempt {
   /** The delay before the next address is tried in parallel. */
   private static final Duration ATTEMPT_DELAY = Duration.ofMillis(250);
 
-  /** Likewise for the same address. Longer, because its server may only be busy. */
+  /**
+   * The delay before the same address is tried again in parallel. It is longer than {@link
+   * #ATTEMPT_DELAY}, because the server at that address may merely be busy.
+   */
   private static final Duration REPEAT_DELAY = Duration.ofMillis(350);
 
   /**
-   * So many connections begin within two seconds. If one member of three is frozen, they all meet
-   * it once in 729 times.
+   * The maximum number of connections that one attempt opens to an unresponsive address. All six
+   * start within 2 s. If a load balancer chooses randomly among three members and one is frozen,
+   * the chance that all six connections reach the frozen member is 1 in 729.
    */
   private static final int MAX_PER_ADDRESS = 6;
 
   /**
-   * How often the attempt checks that its host lookup is still running. The lookup gets a thread
-   * much sooner, even on a busy machine.
+   * How often the attempt checks that its host lookup is still running. Even on a busy machine, the
+   * lookup gets a thread in much less time than this.
    */
   private static final Duration LOOKUP_CHECK_INTERVAL = Duration.ofSeconds(3);
 
@@ -57,19 +64,22 @@ final class ConnectAttempt {
       ConnectFailure.of(
           FailureKind.OTHER, "this process has no thread or no memory to look up the host");
 
-  /** What an attempt is for. */
+  /** The purpose of an attempt, which determines the addresses that it tries. */
   enum ConnectGoal {
-    /** The only connection of the endpoint, at any address. It replaces all others. */
+    /** Opens a connection that replaces all of the endpoint's connections. Tries all addresses. */
     SOLE_CONNECTION,
-    /** A further member, at the address whose turn it is. */
+    /** Looks for an additional member. Tries only the next address in the rotation. */
     FURTHER_MEMBER,
-    /** A further member, but only at an address that was never tried. */
+    /** Looks for an additional member, but only if the host has an address that was never tried. */
     NEW_ADDRESS
   }
 
-  /** Gets the result of an attempt. */
+  /** Receives the result of an attempt. */
   interface Owner {
-    /** Takes the connection. {@code report} is null if the server does not report its identity. */
+    /**
+     * Takes ownership of the new connection. {@code report} is null if the server does not report
+     * its identity.
+     */
     void connected(MonitoredConnection made, @Nullable MemberReport report);
 
     void failed(ConnectFailure why);
@@ -78,21 +88,21 @@ final class ConnectAttempt {
   private final EndpointPool pool;
   private final ConnectGoal goal;
   private final Owner owner;
-  private final Endpoint peer; // the endpoint, or the proxy before it
+  private final Endpoint peer; // the endpoint, or the HTTP proxy if there is one
   private final BalancerContext context;
   private final @Nullable HttpProxy proxy;
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
-  private final List<AddressAttempt> tried = new ArrayList<>(); // those in flight
+  private final List<AddressAttempt> tried = new ArrayList<>(); // the attempts in flight
   private @Nullable Timer next; // checks the lookup, or tries the next address
-  private @Nullable ConnectFailure failure; // the most informative one
-  private int repeats; // how often the only address may be tried again while it hangs
+  private @Nullable ConnectFailure failure; // the most informative failure so far
+  private int repeats; // how many extra connections may be opened if the only address hangs
   private boolean isOver;
   private volatile boolean isLookingUp;
 
   /**
-   * Creates an attempt that has not started.
+   * Creates an attempt without starting it.
    *
-   * @param maxPerAddress how many connections to one address may be under way at once
+   * @param maxPerAddress the maximum number of concurrent connection attempts to one address
    */
   ConnectAttempt(EndpointPool pool, ConnectGoal goal, Owner owner, int maxPerAddress) {
     this.owner = owner;
@@ -114,8 +124,8 @@ final class ConnectAttempt {
   }
 
   /**
-   * Ends the attempt if the lookup has not started, or has ended without reporting, as it does if
-   * the heap is full. A lookup that runs may take its time.
+   * Fails the attempt if the host lookup has not started, or has ended without delivering a result,
+   * which can happen if the heap is full. A lookup that is still running is not timed out here.
    */
   private void checkLookup() {
     if (isLookingUp) {
@@ -178,7 +188,10 @@ final class ConnectAttempt {
     attempt.start();
   }
 
-  /** Handles an attempt at one address that has not heard from its server for a while. */
+  /**
+   * Called when an attempt at one address has had no response from the server for {@code
+   * Limits.CONNECT_HANG_TIME}. Starts further connections to that address, if this is allowed.
+   */
   void hangs(AddressAttempt attempt) {
     if (repeats > 0) {
       untried.addAll(Collections.nCopies(repeats, attempt.address()));
@@ -194,7 +207,10 @@ final class ConnectAttempt {
     tryNext();
   }
 
-  /** Uses the connection to the first address with a usable member. */
+  /**
+   * Called when an attempt at one address has reached a usable member. Cancels the other attempts,
+   * and hands the connection to the owner.
+   */
   void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
     tried.remove(attempt);
     cancel(NOT_NEEDED);
@@ -204,7 +220,10 @@ final class ConnectAttempt {
     owner.connected(made, report);
   }
 
-  /** Handles a failed attempt at one address. */
+  /**
+   * Called when an attempt at one address has failed. Tries the next address, or reports the most
+   * informative failure once all addresses have failed.
+   */
   void failed(AddressAttempt attempt, ConnectFailure why) {
     tried.remove(attempt);
     if (failure == null || why.weight() >= failure.weight()) {
@@ -228,7 +247,7 @@ final class ConnectAttempt {
     }
   }
 
-  /** Cancels the attempt. */
+  /** Cancels the attempt without notifying its owner. */
   void cancel(Status why) {
     isOver = true;
     Timer.stop(next);

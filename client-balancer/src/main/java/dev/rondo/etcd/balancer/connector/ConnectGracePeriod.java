@@ -9,12 +9,17 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the other endpoints a moment to connect when the first one is there, at the start or after
- * an outage. Otherwise that one would get all calls and streams that have waited, and the logins of
- * a whole fleet. Runs in gRPC's synchronization context.
+ * Holds calls back briefly after the first endpoint has connected, at startup or after an outage,
+ * so that the other endpoints can connect too. Otherwise the first endpoint would get all waiting
+ * calls and streams, and possibly the logins of a whole fleet of clients.
+ *
+ * <p>Runs in gRPC's synchronization context.
  */
 public final class ConnectGracePeriod {
-  /** After an outage, the other endpoints only begin to connect when the first one is back. */
+  /**
+   * The minimum grace period after an outage. The other endpoints are backing off at that point,
+   * and only start to reconnect when the first endpoint is back.
+   */
   private static final Duration MIN_WAIT_AFTER_OUTAGE = Duration.ofMillis(100);
 
   private static final Duration MAX_WAIT = Duration.ofMillis(500);
@@ -36,7 +41,10 @@ public final class ConnectGracePeriod {
     this.onTimeout = onTimeout;
   }
 
-  /** Handles a change of the endpoints. */
+  /**
+   * Starts or ends the grace period, as needed. Called whenever an endpoint's state may have
+   * changed.
+   */
   public void update(Collection<EndpointConnector> connectors) {
     if (connectors.stream().noneMatch(EndpointConnector::isConnected)) {
       enter(phase == Phase.NEVER_CONNECTED ? phase : Phase.OUTAGE);
@@ -53,7 +61,10 @@ public final class ConnectGracePeriod {
     }
   }
 
-  /** The others get as long again as the first one took. */
+  /**
+   * Starts the grace period. It lasts as long as the first endpoint took to connect, within the
+   * bounds {@code atLeast} and {@link #MAX_WAIT}.
+   */
   private void waitForOthers(Collection<EndpointConnector> connectors, Duration atLeast) {
     Duration wait = atLeast;
     for (EndpointConnector connector : connectors) {
@@ -65,7 +76,7 @@ public final class ConnectGracePeriod {
     timer = timers.schedule(this::timedOut, Durations.min(wait, MAX_WAIT));
   }
 
-  /** Returns whether calls should wait for further endpoints. */
+  /** Returns whether calls should be held back until more endpoints have connected. */
   public boolean isWaiting() {
     return phase == Phase.WAITING_FOR_OTHERS;
   }

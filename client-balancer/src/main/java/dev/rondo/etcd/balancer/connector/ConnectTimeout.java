@@ -11,9 +11,12 @@ import dev.rondo.etcd.balancer.transport.NettyView;
 import java.time.Duration;
 
 /**
- * The timeout of an attempt to connect. It counts only ticks in which the client could have heard
- * the server: a JVM that starts with little CPU time loads classes for seconds. A stalled event
- * loop doubles the timeout at most, because the next attempt may get one that works.
+ * The timeout of one connection attempt. It counts only the ticks (intervals of 50 ms) in which the
+ * client was able to receive data from the server. A wall-clock timeout would expire in a JVM that
+ * starts with little CPU time, because such a JVM spends seconds loading classes.
+ *
+ * <p>Time in which the connection's event loop is stalled extends the timeout to at most twice its
+ * length. The attempt must fail eventually, because the next attempt may get a working event loop.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -26,7 +29,12 @@ final class ConnectTimeout {
   private long quietFor;
   private long stalled;
 
-  /** Creates a timeout that has not started. */
+  /**
+   * Creates a timeout without starting it.
+   *
+   * @param onHang runs when the server has not responded for {@link Limits#CONNECT_HANG_TIME}
+   * @param onExpired runs when the timeout expires
+   */
   ConnectTimeout(
       ContextTimers timers, NettyView netty, Duration limit, Runnable onHang, Runnable onExpired) {
     this.onHang = onHang;
@@ -40,7 +48,7 @@ final class ConnectTimeout {
     clock.start();
   }
 
-  /** Records a step of the attempt. The timeout goes on. */
+  /** Records a response from the server. This restarts the hang detection, but not the timeout. */
   void serverResponded() {
     quietFor = 0;
   }
@@ -54,8 +62,7 @@ final class ConnectTimeout {
       stalled += TICK;
     } else {
       quietFor += TICK;
-      if (quietFor
-          == Limits.CONNECT_HANG_TIME) { // the server hangs, and may be worth another attempt
+      if (quietFor == Limits.CONNECT_HANG_TIME) { // a parallel attempt may reach another member
         onHang.run();
       }
     }

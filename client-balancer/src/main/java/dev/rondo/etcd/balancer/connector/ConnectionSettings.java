@@ -17,16 +17,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a connection that never change, and that connections opened from it share. {@code
- * ConnectionBuilder} describes each.
+ * The immutable settings of a {@code Connection}. Connections that are opened from it with {@code
+ * connectTo} share these settings. {@code ConnectionBuilder} documents each setting.
  *
- * @param executor null for the connection's own threads
- * @param user null if calls carry no token
- * @param proxy null for none
- * @param dnsServers empty for those of the operating system
- * @param srvDomain null unless the endpoints come from SRV records and use TLS
- * @param dropIn null unless the connection takes the place of another client library
- * @param environment null unless the connection is simulated
+ * @param executor the application's executor for callbacks, or null to use the connection's own
+ *     threads
+ * @param user the user's credentials, or null if calls carry no token
+ * @param proxy the HTTP proxy, or null to connect directly
+ * @param dnsServers the DNS servers, or an empty list to use the operating system's DNS servers
+ * @param srvDomain the domain of the SRV records; null unless the endpoints come from SRV records
+ *     and use TLS
+ * @param dropIn null unless the connection is a drop-in replacement for another client library, as
+ *     in the jetcd bridge
+ * @param environment the simulated environment, or null for a real connection
  */
 public record ConnectionSettings(
     CallSettings calls,

@@ -5,9 +5,12 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What an {@link EndpointConnector} is doing. Each phase has only what exists in it. */
+/**
+ * The states of an {@link EndpointConnector}. Each phase holds only the data that exists in that
+ * phase, such as the attempt in flight or the retry timer.
+ */
 sealed interface ConnectorPhase {
-  /** No attempt is in flight or planned. */
+  /** The phases in which no connection attempt is in flight or scheduled. */
   enum Resting implements ConnectorPhase {
     NEW,
     CONNECTED,
@@ -17,19 +20,27 @@ sealed interface ConnectorPhase {
   record Connecting(ConnectAttempt attempt) implements ConnectorPhase {}
 
   /**
-   * The endpoint could not be reached. {@code retry} starts the next attempt, or extends the pause.
+   * The last connection attempt has failed. When the timer {@code retry} fires, the connector
+   * either starts the next attempt or extends the backoff.
    */
   record BackingOff(Timer retry, ConnectPause pause) implements ConnectorPhase {}
 
   /**
-   * The pause after an attempt to connect. It may be long while nobody misses the member.
+   * The backoff after a failed connection attempt. It may be extended while enough other members
+   * are available, so that the missing member is not urgently needed.
    *
-   * @param down for how long the member had been down at its start
-   * @param servingVoters how many others served then
+   * @param start when the backoff started, in the scheduler's nanoseconds
+   * @param down how long the member had been down when the backoff started
+   * @param servingVoters how many healthy voting members were connected when the backoff started
    */
   record ConnectPause(long start, Duration down, long servingVoters) {
     private static final Duration MAX = Duration.ofSeconds(5);
 
+    /**
+     * Returns whether the backoff may be extended to a total of {@code length}. At least two
+     * healthy voting members must be connected, and no fewer than when the backoff started. The
+     * backoff is limited to a third of the member's downtime, and to {@link #MAX}.
+     */
     boolean mayLast(Duration length, long servingNow) {
       return servingNow >= Math.max(2, servingVoters)
           && length.compareTo(Durations.min(down.dividedBy(3), MAX)) <= 0;
@@ -37,16 +48,20 @@ sealed interface ConnectorPhase {
   }
 
   /**
-   * The members serve, while a connection with new credentials is made.
+   * A connection with new TLS credentials is being opened. The old connections remain in use
+   * meanwhile.
    *
-   * @param then runs when that has succeeded or failed
+   * @param then runs when the replacement has succeeded or failed
    */
   record Replacing(ConnectAttempt attempt, Runnable then) implements ConnectorPhase {}
 
-  /** The members serve over connections that could not be replaced, until {@code retry}. */
+  /**
+   * Connecting with the new TLS credentials has failed, so the old connections remain in use. The
+   * timer {@code retry} starts the next attempt to replace them.
+   */
   record Outdated(Timer retry) implements ConnectorPhase {}
 
-  /** Returns the attempt to connect that is in flight; null if there is none. */
+  /** Returns the connection attempt that is in flight, or null if there is none. */
   default @Nullable ConnectAttempt attempt() {
     return null;
   }

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of an {@link EndpointConnector}, as one value for readers on other threads.
+ * An immutable snapshot of the status of an {@link EndpointConnector}, which any thread may read.
  *
- * @param lastFailure since the last successful attempt
- * @param description that of {@code lastFailure}
- * @param members those that serve, the oldest connection first
+ * @param since when the endpoint entered {@code state}
+ * @param lastFailure the latest failure, or empty if there has been none since the last successful
+ *     connection attempt
+ * @param description {@code lastFailure} in the form that applications see
+ * @param members the connected members, with the oldest connection first
  */
 public record ConnectorStatus(
     Endpoint endpoint,
@@ -26,7 +28,11 @@ public record ConnectorStatus(
     Optional<ConnectFailure> lastFailure,
     Optional<EndpointFailure> description,
     List<ConnectedMember> members) {
-  /** Returns what users see of the endpoint, while the member with this ID leads. */
+  /**
+   * Converts this snapshot to the public type that applications see.
+   *
+   * @param leader the member ID of the etcd leader, or 0 if the leader is unknown
+   */
   public EndpointStatus describe(long leader) {
     Optional<ConnectedMember> first = members.stream().findFirst();
     Optional<ReachedMember> named = first.flatMap(member -> member.status(leader));

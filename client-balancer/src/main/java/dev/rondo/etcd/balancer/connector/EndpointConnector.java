@@ -32,10 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides when to connect to one endpoint. A {@link ConnectAttempt} makes the first connection of
- * its {@link EndpointPool}, or one that replaces all others. The next attempt starts immediately
- * after the last member was disconnected or became unresponsive, and after a {@linkplain
- * #MAX_BACKOFF backoff} if the endpoint could not be reached.
+ * Keeps one endpoint connected, by deciding when to start a {@link ConnectAttempt}. A successful
+ * attempt provides the first connection of the endpoint's {@link EndpointPool}, or replaces all of
+ * the pool's connections after the TLS credentials have changed.
+ *
+ * <p>When the endpoint's last member disconnects or becomes unresponsive, the next attempt starts
+ * immediately. When an attempt fails, the next one starts after a {@linkplain #MAX_BACKOFF
+ * backoff}.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus}.
  */
@@ -44,15 +47,18 @@ public final class EndpointConnector
   private static final Logger log = ConnectionLog.get();
 
   /**
-   * The maximum delay after failed attempts at a member that is needed, of which there are then no
-   * more than three per second. gRPC's own backoff of 1 s to 2 minutes is too long for a cluster
-   * that is available again.
+   * The maximum backoff between connection attempts to a member that the client needs. At this
+   * backoff, the client makes at most three attempts per second. gRPC's own backoff of 1 s to 2 min
+   * would take too long to notice that a cluster is available again.
+   *
+   * <p>The backoff may be longer for a member that is not urgently needed; see {@link
+   * ConnectPause}.
    */
   static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
   /**
-   * The delay after a failed replacement. It may be long because the current connection still
-   * works.
+   * The delay before the next attempt, after connecting with new TLS credentials has failed. It can
+   * be long because the old connection still works.
    */
   private static final Duration REPLACEMENT_RETRY_DELAY = Duration.ofSeconds(5);
 
@@ -69,9 +75,10 @@ public final class EndpointConnector
   private final Backoff backoff;
 
   private ConnectorPhase phase = Resting.NEW;
-  private @Nullable ConnectFailure lastFailure; // since the last successful attempt
-  private @Nullable CredentialBundle retriedWithJdk; // so that this happens once
-  private long connectedUntil; // the last disconnect, or the beginning
+  private @Nullable ConnectFailure lastFailure; // cleared when an attempt succeeds
+  // A failed handshake is retried with the JDK's TLS implementation only once for each bundle.
+  private @Nullable CredentialBundle retriedWithJdk;
+  private long connectedUntil; // the time of the last disconnect, or else of the creation
   private volatile ConnectorStatus connectorStatus;
 
   public EndpointConnector(Endpoint endpoint, BalancerContext context) {
@@ -118,7 +125,10 @@ public final class EndpointConnector
         .anyMatch(member -> !member.connection().health().isLastWordLeaderless());
   }
 
-  /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
+  /**
+   * Returns whether the last attempt has failed because of a misconfiguration, which waiting will
+   * not fix. For a drop-in connection, an unknown host does not count as a misconfiguration.
+   */
   public boolean isMisconfigured() {
     boolean waitsForHosts = context.channel().settings().dropIn() != null;
     return lastFailure != null
@@ -147,7 +157,10 @@ public final class EndpointConnector
     }
   }
 
-  /** Ends a long backoff, because a call needs this endpoint. */
+  /**
+   * Reconnects immediately if the backoff has already lasted longer than {@link #MAX_BACKOFF}.
+   * Called when a call needs a specific member or endpoint that is not connected.
+   */
   public void retryIfOverdue() {
     if (phase instanceof BackingOff waiting
         && scheduler.since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
@@ -157,10 +170,11 @@ public final class EndpointConnector
   }
 
   /**
-   * Replaces the connections, or the attempt in flight, with one that uses the current credentials.
-   * The search then finds the other members again.
+   * Starts a connection attempt with the current TLS credentials, and cancels any attempt in
+   * flight. If the new attempt succeeds, its connection replaces all of the endpoint's connections.
+   * {@code MemberSearch} then finds the other members behind the endpoint again.
    *
-   * @param then runs once the replacement has succeeded or failed; immediately if the endpoint is
+   * @param then runs once the replacement has succeeded or failed, or right away if the endpoint is
    *     not connected
    */
   void replace(Runnable then) {
@@ -175,7 +189,11 @@ public final class EndpointConnector
     }
   }
 
-  /** If all connections of the last attempt have hung, more of them would only add to the load. */
+  /**
+   * Creates the next attempt. It may open parallel connections to an unresponsive address if that
+   * address may lead to several members. That is not allowed if the previous attempt has timed out,
+   * because more connections would then only add to the server's load.
+   */
   private ConnectAttempt newAttempt() {
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
     int limit = context.channel().settings().maxConnectionsPerEndpoint();
@@ -205,7 +223,7 @@ public final class EndpointConnector
     if (before.isEmpty()) {
       context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
     }
-    // before retire(): evicted streams must find the new connection
+    // Publish the new connection before retire(), so that the evicted streams can fail over to it.
     context.onChange().run();
     before.forEach(old -> old.connection().retire(REPLACED));
     member.greet();
@@ -227,10 +245,12 @@ public final class EndpointConnector
       return;
     }
     disconnected(withScheme(why));
-    // All clients lose a member at once, and there is no hurry while others serve.
+    // If at least two other members are connected, reconnecting is not urgent. Start with the
+    // longest delay then, because all clients lose a member at the same time and would retry
+    // together.
     boolean canWait = context.members().get().count() > 1;
     Duration delay = canWait ? backoff.longest() : backoff.next();
-    // an attempt at a silent member takes seconds by itself
+    // Do not extend the backoff after a timeout, because such an attempt already takes seconds.
     Duration down =
         why.kind() == FailureKind.UNRESPONSIVE ? Duration.ZERO : scheduler.since(connectedUntil);
     backOff(delay, new ConnectPause(scheduler.nanoTime(), down, context.servingVoters()));
@@ -241,7 +261,10 @@ public final class EndpointConnector
     enter(new BackingOff(context.timers().schedule(() -> stepEnded(pause), step), pause));
   }
 
-  /** A long pause has short steps, so that the loss of another member ends it. */
+  /**
+   * Extends the backoff by one step, or starts the next attempt. A long backoff consists of short
+   * steps, so that the client reconnects soon if it loses another member in the meantime.
+   */
   private void stepEnded(ConnectPause pause) {
     Duration step = backoff.longest();
     if (pause.mayLast(scheduler.since(pause.start()).plus(step), context.servingVoters())) {
@@ -252,7 +275,9 @@ public final class EndpointConnector
   }
 
   /**
-   * A server that was never reached, and closes connections at once, may expect the other scheme.
+   * Returns a {@code WRONG_SCHEME} failure if the server expects TLS instead of plaintext or the
+   * reverse, and otherwise {@code why}. The client checks this only if it has never reached the
+   * cluster, and the server has closed a direct TCP connection without responding.
    */
   private ConnectFailure withScheme(ConnectFailure why) {
     boolean isDirectTcp =
@@ -267,7 +292,10 @@ public final class EndpointConnector
         : why;
   }
 
-  /** Keeps the current connections because they could not be replaced. */
+  /**
+   * Keeps the old connections after connecting with new TLS credentials has failed, and schedules a
+   * retry.
+   */
   private void keepCurrent(ConnectFailure why) {
     String reason = FailureReason.of(why.status());
     if (lastFailure == null || !FailureReason.of(lastFailure.status()).equals(reason)) {
@@ -285,7 +313,10 @@ public final class EndpointConnector
     publishStatus();
   }
 
-  /** Goes on with the attempt of a replacement, or starts one. */
+  /**
+   * Reconnects immediately. If an attempt to replace the connections is already in flight, that
+   * attempt is used instead of a new one.
+   */
   @Override
   public void onLastMemberLost(@Nullable MemberReport report, ConnectFailure why) {
     ConnectAttempt started = phase.attempt();
@@ -295,7 +326,8 @@ public final class EndpointConnector
     disconnected(why);
     enter(new Connecting(attempt));
     context.leaders().memberDisconnected(report);
-    // before attempts are evicted: their retries must find the other endpoints
+    // Publish the change before the pool evicts the call attempts, so that their retries go to
+    // other endpoints.
     context.onChange().run();
     if (started == null) {
       attempt.start();
@@ -303,7 +335,8 @@ public final class EndpointConnector
   }
 
   /**
-   * Reports a disconnect, or a failed attempt if its error code differs from that of the last one.
+   * Records a lost connection or a failed attempt, and publishes a {@code Disconnected} event. A
+   * failed attempt causes an event only if its error code differs from the previous failure's code.
    * Descriptions are not compared, because they may alternate between attempts.
    */
   private void disconnected(ConnectFailure why) {
@@ -320,12 +353,15 @@ public final class EndpointConnector
     }
   }
 
-  /** Stops connecting. Attempts in flight may complete, except for streams, which are evicted. */
+  /**
+   * Stops connecting, and retires the endpoint's connections. Unary calls in flight may complete,
+   * but streams are evicted.
+   */
   public void close() {
     stopTrying(REMOVED);
     List<ConnectedMember> last = pool.clear(REMOVED);
     leavePhase();
-    phase = Resting.CLOSED; // the status stays, for callers that ask why their calls have failed
+    phase = Resting.CLOSED; // keep the last status, which explains why calls have failed
     last.forEach(member -> member.connection().retire(REMOVED));
   }
 
@@ -362,7 +398,11 @@ public final class EndpointConnector
     return phase instanceof BackingOff && !isStillAwaited() ? State.DISCONNECTED : State.CONNECTING;
   }
 
-  /** Returns whether the member is only silent, and has not used up the connection's patience. */
+  /**
+   * Returns whether the endpoint should still be reported as connecting although its last attempt
+   * has timed out. This applies only to a drop-in connection, until the endpoint has been
+   * disconnected for {@link DropInSettings#patience}.
+   */
   private boolean isStillAwaited() {
     DropInSettings dropIn = context.channel().settings().dropIn();
     return dropIn != null

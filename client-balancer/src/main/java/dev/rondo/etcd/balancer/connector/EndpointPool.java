@@ -29,9 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The members that are connected behind one endpoint, with one connection each. Usually that is
- * one. The {@link EndpointConnector} makes the first connection, and the search asks for more. The
- * pool checks what its members report, and removes those that are lost.
+ * The members that are connected through one endpoint, with one TCP connection each. Usually there
+ * is only one member, but a load balancer or a DNS name can lead to several. The {@link
+ * EndpointConnector} opens the first connection, and {@code MemberSearch} asks the pool to open
+ * more. The pool checks the cluster ID in each status report from its members, and removes members
+ * whose connection is lost.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #members}.
  */
@@ -42,12 +44,21 @@ public final class EndpointPool implements SearchedEndpoint {
       Status.UNAVAILABLE.withDescription(
           "the connection is not needed, because another connection is used instead");
 
-  /** Is notified of all changes but those that it makes with {@link #add} and {@link #clear}. */
+  /**
+   * Is notified when the pool's members change, except for the changes that the listener makes
+   * itself by calling {@link #add} or {@link #clear}.
+   */
   interface PoolListener {
-    /** Called when members have come or gone, and at least one is left. */
+    /**
+     * Called when members have been added or removed, and at least one member is still connected.
+     */
     void onMembersChanged();
 
-    /** Called with the last report of that member; null if it had not reported. */
+    /**
+     * Called when the pool has lost its last member.
+     *
+     * @param report that member's latest report, or null if it has never sent one
+     */
     void onLastMemberLost(@Nullable MemberReport report, ConnectFailure why);
   }
 
@@ -58,11 +69,10 @@ public final class EndpointPool implements SearchedEndpoint {
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
   private final Set<Long> shownMembers = new HashSet<>();
-  private final Map<Long, ConnectFailure> losses =
-      new HashMap<>(); // of members, while others stayed
+  private final Map<Long, ConnectFailure> losses = new HashMap<>(); // by member ID; see lossOf()
 
-  private volatile List<ConnectedMember> members = List.of(); // the oldest first
-  private @Nullable ConnectFailure searchFailure; // since a member was last added
+  private volatile List<ConnectedMember> members = List.of(); // the oldest connection first
+  private @Nullable ConnectFailure searchFailure; // cleared when a member is added
   private Duration connectTime = Duration.ZERO;
   private boolean isOtherClusterLogged;
 
@@ -78,12 +88,18 @@ public final class EndpointPool implements SearchedEndpoint {
     return members;
   }
 
-  /** Returns why this member was lost, if the endpoint has stayed connected. */
+  /**
+   * Returns why the connection to this member was lost. A loss is recorded only if the endpoint was
+   * still connected to another member at the time.
+   */
   public Optional<ConnectFailure> lossOf(long memberId) {
     return Optional.ofNullable(losses.get(memberId));
   }
 
-  /** Returns why a try to find a further member has failed. */
+  /**
+   * Returns why the latest failed attempt to find an additional member has failed. Returns empty if
+   * no such attempt has failed since a member was last added.
+   */
   public Optional<ConnectFailure> searchFailure() {
     return Optional.ofNullable(searchFailure);
   }
@@ -109,12 +125,16 @@ public final class EndpointPool implements SearchedEndpoint {
     return addresses;
   }
 
-  /** Returns the timeout of the next attempt, which grows while the member is there, but slow. */
+  /**
+   * Returns the timeout for the next connection attempt. It doubles, up to four times the
+   * configured value, while the server completes the handshake but does not identify itself in
+   * time.
+   */
   GrowingTimeout connectTimeout() {
     return connectTimeout;
   }
 
-  /** Adds the member behind a connection. The caller announces it. */
+  /** Adds the member on a new connection. The caller must notify the balancer of the change. */
   ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
     ConnectedMember member =
         new ConnectedMember(
@@ -133,7 +153,7 @@ public final class EndpointPool implements SearchedEndpoint {
     return member;
   }
 
-  /** Uses a further connection, which leads to another member. */
+  /** Adds an additional member that the search has found, and notifies the balancer. */
   private void join(MonitoredConnection made, MemberReport report) {
     ConnectedMember member = add(made, report);
     listener.onMembersChanged();
@@ -143,8 +163,10 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   /**
-   * Handles a response of another member on a connection. One connection then reaches them all, so
-   * the others are closed, unless streams would have to move for that.
+   * Called when different members have responded on one connection, which shows that the endpoint
+   * is an L7 (gRPC) load balancer. A single connection then reaches all members, so the pool keeps
+   * its oldest connection and closes the others. A connection that carries streams is kept too, so
+   * that those streams need not fail over.
    */
   void balancesRequests(EndpointConnection connection) {
     if (memberOf(connection).isEmpty() || connection.health().isBalancer()) {
@@ -162,8 +184,8 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   /**
-   * Handles a connection that is closed, or that the server is about to close (GOAWAY). Calls in
-   * flight may complete on it.
+   * Handles a connection that has been closed, or that the server is about to close (GOAWAY). Calls
+   * in flight may complete on it.
    */
   void lost(EndpointConnection gone) {
     if (disconnect(gone, ConnectFailure.CONNECTION_LOST)) {
@@ -180,7 +202,7 @@ public final class EndpointPool implements SearchedEndpoint {
     }
   }
 
-  /** Disconnects an unresponsive member and evicts the attempts on its connection. */
+  /** Disconnects from an unresponsive member, and evicts the call attempts on its connection. */
   void unresponsive(EndpointConnection gone) {
     ConnectFailure why =
         ConnectFailure.of(
@@ -190,7 +212,7 @@ public final class EndpointPool implements SearchedEndpoint {
     gone.evictAll(why.status());
   }
 
-  /** Removes the member behind a connection. Returns false if there is none. */
+  /** Removes the member that uses this connection. Returns false if the pool has no such member. */
   private boolean disconnect(EndpointConnection gone, ConnectFailure why) {
     ConnectedMember member = memberOf(gone).orElse(null);
     if (member == null) {
@@ -207,7 +229,8 @@ public final class EndpointPool implements SearchedEndpoint {
     log.debug("lost member {} behind {}: {}", id, endpoint, FailureReason.of(why.status()));
     listener.onMembersChanged();
     context.leaders().memberDisconnected(member.report());
-    // before attempts are evicted: their retries must find the other members
+    // Publish the change before the caller evicts the call attempts, so that their retries go to
+    // other members.
     context.onChange().run();
     return true;
   }
@@ -223,13 +246,14 @@ public final class EndpointPool implements SearchedEndpoint {
     if (!members.contains(member)) {
       return;
     }
-    if (mismatch != null) { // it did not report at first
+    if (mismatch != null) { // the member had not reported its cluster ID when it connected
       drop(member.connection(), mismatch);
       return;
     }
     boolean isNews = !report.equals(member.report());
     if (isNews) {
-      // it may have needed a token
+      // Record the version again, because the member may reveal it only once the client has a
+      // token.
       context.cluster().reached(member.key(), report.version(), members.size() == 1);
       context.leaders().memberChanged(member.report(), report);
     }
@@ -241,7 +265,7 @@ public final class EndpointPool implements SearchedEndpoint {
     }
   }
 
-  /** Removes and returns all members, and leaves their connections to the caller. */
+  /** Removes and returns all members. The caller must close their connections. */
   List<ConnectedMember> clear(Status why) {
     List<ConnectedMember> before = members;
     stopLooking(why);
@@ -250,12 +274,12 @@ public final class EndpointPool implements SearchedEndpoint {
     return before;
   }
 
-  /** Removes members, and leaves their connections to the caller. */
+  /** Removes these members. The caller must close their connections. */
   private void remove(List<ConnectedMember> gone) {
     members = members.stream().filter(member -> !gone.contains(member)).toList();
   }
 
-  /** Cancels the attempts at further connections. */
+  /** Cancels all attempts to find additional members. */
   private void stopLooking(Status why) {
     for (FurtherAttempt further : List.copyOf(attempts)) {
       further.attempt.cancel(why);
@@ -300,7 +324,7 @@ public final class EndpointPool implements SearchedEndpoint {
     further.attempt.start();
   }
 
-  /** One attempt to reach another member, at one address. */
+  /** An attempt to find an additional member behind the endpoint, at one of its addresses. */
   private final class FurtherAttempt implements ConnectAttempt.Owner {
     private final ConnectAttempt attempt;
     private final Runnable then;

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The well-known reasons why an endpoint cannot be reached, and what helps against each. */
+/**
+ * The common reasons why an endpoint cannot be reached. Each kind has a sentence of advice for
+ * error messages, and says whether it is a misconfiguration.
+ */
 public enum FailureKind {
   PROXY_DOWN(false, "Check that the proxy is running at that address"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
@@ -34,7 +37,7 @@ public enum FailureKind {
   UNTRUSTED(true, "Pass the cluster's CA certificate to Tls.Builder.trust(...)"),
   CLIENT_REFUSED(
       true, "Pass a client certificate that the server trusts to Tls.Builder.identity(...)"),
-  /** Any other reason, against which nothing is known to help. */
+  /** Any other reason. There is no advice for this kind. */
   OTHER(false, "");
 
   private static final Pattern PROXY_DENIAL = Pattern.compile("CONNECT failed with status 40[137]");
@@ -51,7 +54,9 @@ public enum FailureKind {
   }
 
   /**
-   * Returns the kind of a failure of the transport. The client knows the other kinds first-hand.
+   * Classifies a failure by the description and the cause of its gRPC status. Kinds that the client
+   * detects itself, such as {@link #UNRESPONSIVE} and {@link #WRONG_SCHEME}, are never returned
+   * here.
    */
   static FailureKind of(Status failure) {
     String reason = FailureReason.of(failure);
@@ -79,17 +84,17 @@ public enum FailureKind {
     return Causes.ofType(type, cause).findAny().isPresent();
   }
 
-  /** Returns whether waiting does not mend this failure. */
+  /** Returns whether this failure is a misconfiguration, which waiting will not fix. */
   boolean isMisconfiguration() {
     return isMisconfiguration;
   }
 
-  /** Returns what helps against this failure, if that is known. */
+  /** Returns the sentence of advice to append to an error message, or empty if there is none. */
   public Optional<String> advice() {
     return this == OTHER ? Optional.empty() : Optional.of(advice);
   }
 
-  /** Returns whether one side does not accept the certificate of the other. */
+  /** Returns whether the client has rejected the server's certificate, or the reverse. */
   public boolean isAboutCertificate() {
     return this == EXPIRED
         || this == WRONG_NAME

@@ -4,9 +4,13 @@ import io.grpc.SynchronizationContext;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks in gRPC's synchronization context, and remembers whether one has thrown and left its
- * work half done. gRPC means to give the channel up then, but logs the failure first. If the heap
- * is full, that throws too, and the channel stays. Thread-safe.
+ * Runs tasks in gRPC's synchronization context, and records whether any task has thrown an
+ * exception, which may have left the balancer in an inconsistent state. Thread-safe.
+ *
+ * <p>Normally gRPC reacts to such an exception by failing the channel permanently ("panic mode").
+ * But gRPC logs the exception first, and if the heap is full, the logging throws too and the broken
+ * channel stays in use. {@link #hasFailed()} lets the client detect that case and replace the
+ * channel.
  */
 public final class MonitoredContext implements Executor {
   private final SynchronizationContext context;
@@ -29,7 +33,10 @@ public final class MonitoredContext implements Executor {
         });
   }
 
-  /** Records the failure of a task that gRPC has called itself. Needs no memory. */
+  /**
+   * Records an exception in a callback that gRPC has invoked directly, not through {@link
+   * #execute}. Allocates no memory, so it also works when the heap is full.
+   */
   public void taskFailed() {
     hasFailed = true;
   }

@@ -5,15 +5,17 @@ import java.util.Collection;
 import java.util.Queue;
 
 /**
- * Replaces connections one endpoint at a time, so that the other endpoints keep serving calls. Runs
- * in gRPC's synchronization context.
+ * Replaces the client's connections after the TLS credentials have changed. It handles one endpoint
+ * at a time, so that the other endpoints keep serving calls. Runs in gRPC's synchronization
+ * context.
  */
 public final class ReplacementQueue {
   private final Queue<EndpointConnector> waiting = new ArrayDeque<>();
   private boolean isReplacing;
 
   /**
-   * Replaces the connections of all these endpoints, also those that were replaced a moment ago.
+   * Queues all of these endpoints for replacement. If an earlier replacement is still in progress,
+   * the endpoints that it has already handled are replaced again.
    */
   public void replace(Collection<EndpointConnector> connectors) {
     waiting.clear();

@@ -14,11 +14,15 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Finds out whether a server that closes connections without a response expects the other scheme.
- * It may also be a port forwarder, such as Docker's, in front of a member that is still starting.
- * So the probe sends the first bytes of the other protocol, and nothing else.
+ * Detects an endpoint URL with the wrong scheme: {@code http} for a server that expects TLS, or
+ * {@code https} for a plaintext server.
  *
- * <p>Runs in gRPC's synchronization context, except for the probe itself.
+ * <p>In both cases the server closes the connection without responding. But so does a port
+ * forwarder, such as Docker's, in front of a member that is still starting. To tell these apart,
+ * the probe opens a separate socket, sends only the first bytes of the other protocol, and checks
+ * whether the server responds in that protocol.
+ *
+ * <p>Runs in gRPC's synchronization context, except for the socket I/O.
  */
 final class SchemeProbe {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
@@ -27,13 +31,16 @@ final class SchemeProbe {
   /** An empty ClientHello, to which a TLS server responds with an alert. */
   private static final byte[] TLS_HELLO = {22, 3, 1, 0, 4, 1, 0, 0, 0};
 
-  private static final int TLS_ALERT = 21; // the first byte of a record
+  private static final int TLS_ALERT = 21; // the record type, in the first byte of a TLS record
 
-  /** The preface with empty settings, to which an HTTP/2 server responds with its own. */
+  /**
+   * The HTTP/2 connection preface with an empty SETTINGS frame, to which an HTTP/2 server responds
+   * with its own SETTINGS frame.
+   */
   private static final byte[] HTTP2_PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(US_ASCII);
 
-  private static final int HTTP2_SETTINGS = 4; // the fourth byte of a frame
+  private static final int HTTP2_SETTINGS = 4; // the frame type, in the fourth byte of a frame
 
   private final Endpoint endpoint;
   private final HostLookup hosts;
@@ -50,7 +57,10 @@ final class SchemeProbe {
     this.nextProbe = scheduler.nanoTime();
   }
 
-  /** Returns whether the last probe has found the other scheme, and starts one if it is due. */
+  /**
+   * Returns whether the last completed probe has found that the server uses the other scheme. Also
+   * starts a new probe in the background, at most once per {@link #INTERVAL}.
+   */
   boolean isSchemeWrong() {
     long now = scheduler.nanoTime();
     if (now - nextProbe >= 0) {
@@ -64,7 +74,7 @@ final class SchemeProbe {
     try {
       return hosts.addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
     } catch (UnknownHostException e) {
-      return false; // the next attempt to connect reports it
+      return false; // the next connection attempt reports the unknown host
     }
   }
 
@@ -78,7 +88,7 @@ final class SchemeProbe {
       return response.length == 4
           && (triesTls ? response[0] == TLS_ALERT : response[3] == HTTP2_SETTINGS);
     } catch (IOException e) {
-      return false; // it speaks neither
+      return false; // the server has not responded in the other protocol either
     }
   }
 }

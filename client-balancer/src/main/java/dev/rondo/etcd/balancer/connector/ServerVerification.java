@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Chooses the name against which one attempt verifies its server, and applies the rules of {@link
- * SrvDomain}. Runs in gRPC's synchronization context.
+ * Chooses the host name against which one connection attempt verifies the server's certificate. For
+ * a host from an SRV record, it also applies the rules of {@link SrvDomain}, which protect against
+ * forged DNS responses. Runs in gRPC's synchronization context.
  */
 final class ServerVerification {
   private final BalancerContext context;
@@ -29,7 +30,10 @@ final class ServerVerification {
     this.rule = domain == null ? TargetRule.NONE : domain.ruleFor(endpoint.host(), credentials);
   }
 
-  /** Returns the authority of requests. TLS verifies the certificate against the same name. */
+  /**
+   * Returns the HTTP/2 authority for requests. TLS verifies the server's certificate against the
+   * host name in this authority.
+   */
   String authority() {
     if (rule == TargetRule.VERIFY_DOMAIN) {
       return domain().name() + ":" + endpoint.port();
@@ -40,10 +44,12 @@ final class ServerVerification {
   }
 
   /**
-   * Completes the verification after a successful handshake, and runs one of the two tasks.
+   * Completes the verification after a successful handshake, and then runs either {@code accept} or
+   * {@code reconnect}.
    *
-   * @param accept may send the first request
-   * @param reconnect must close the connection unused. The next attempt verifies the domain.
+   * @param accept runs if the server is accepted, and may send the first request
+   * @param reconnect runs if the certificate must be verified against the SRV domain instead, which
+   *     the next attempt will do. It must close the connection without sending a request.
    */
   void afterHandshake(NettyView netty, Runnable accept, Runnable reconnect) {
     switch (rule) {
@@ -58,7 +64,12 @@ final class ServerVerification {
     accept.run();
   }
 
-  /** A TLS context does not reveal which CAs it trusts, so the server's certificate has to. */
+  /**
+   * Finds out whether the server's certificate comes from a public CA, by checking it against the
+   * JDK's trust store. If it does, the client reconnects and verifies the certificate against the
+   * SRV domain. This check is needed because the application's own TLS context does not reveal
+   * which CAs it trusts.
+   */
   private void checkIssuer(List<X509Certificate> chain, Runnable accept, Runnable reconnect) {
     context
         .channel()
@@ -74,7 +85,10 @@ final class ServerVerification {
             });
   }
 
-  /** Explains a name mismatch if the certificate was verified against the domain. */
+  /**
+   * Converts a host name mismatch to an {@code OUTSIDE_DOMAIN} failure if the certificate was
+   * verified against the SRV domain. Returns any other failure unchanged.
+   */
   ConnectFailure explain(ConnectFailure failure) {
     if (rule != TargetRule.VERIFY_DOMAIN || failure.kind() != FailureKind.WRONG_NAME) {
       return failure;

@@ -1,12 +1,20 @@
 /**
- * Keeps each endpoint connected, with one subchannel for each member. Not for users.
+ * Keeps each endpoint connected, with one TCP connection (a gRPC subchannel) for each member that
+ * the endpoint leads to. This package is internal.
  *
- * <p>{@code EndpointConnector} decides when to start a {@code ConnectAttempt}. Its {@code
- * EndpointPool} has the connected members, and drops one for a {@code ConnectFailure}. {@code
- * FailureKind} has the advice, which {@code MistakesTest} prints.
+ * <p>Start with {@code EndpointConnector}, which decides when to connect to an endpoint. A {@code
+ * ConnectAttempt} resolves the host, and starts an {@code AddressAttempt} for each address. The
+ * resulting connection goes into the endpoint's {@code EndpointPool}, which holds the connected
+ * members.
  *
- * <p>A new setting goes from {@code ConnectionBuilder} into {@code ConnectionSettings}. {@code
- * EndpointText}, {@code Endpoints} and {@code FileText} read settings as people write them.
+ * <ul>
+ *   <li>Where does the advice in a connection error come from? A {@code ConnectFailure} describes
+ *       each failed attempt or lost connection, and its {@code FailureKind} has the advice. {@code
+ *       MistakesTest} prints the messages for common mistakes.
+ *   <li>How do I add a setting? Add it to {@code ConnectionBuilder}, and pass it on in {@code
+ *       ConnectionSettings}. {@code EndpointText}, {@code Endpoints} and {@code FileText} do the
+ *       lenient parsing of settings that are given as text.
+ * </ul>
  */
 @NullMarked
 package dev.rondo.etcd.balancer.connector;

@@ -8,7 +8,7 @@ import java.nio.CharBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The name of a user, and a copy of the password that can be erased. */
+/** A user name and a private copy of the password, which can be erased from memory. */
 public final class Account {
   private final String user;
   private final byte[] password; // in UTF-8
@@ -41,14 +41,15 @@ public final class Account {
     }
   }
 
-  /** Returns the same account, to be erased separately. */
+  /** Returns a copy of this account that can be erased independently. */
   public Account copy() {
     return new Account(user, password.clone(), trimmed == null ? null : trimmed.copy());
   }
 
   /**
-   * Returns the account without the line ends and byte order marks of the files that it came from;
-   * null if it has none. It is erased together with this one.
+   * Returns this account without the trailing line breaks and byte order marks that text from a
+   * file often has. Returns null if there is nothing to trim, or if the trimmed password would be
+   * empty. Erasing this account also erases the trimmed account.
    */
   @Nullable Account trimmed() {
     return trimmed;
@@ -61,12 +62,15 @@ public final class Account {
         .build();
   }
 
-  /** Returns the name for messages, without a line end. */
+  /** Returns the user name for use in messages, without a trailing line break. */
   String user() {
     return FileText.trim(user);
   }
 
-  /** Returns a number that tells most accounts apart, so that the password need not be kept. */
+  /**
+   * Returns a short checksum of the user name and the password. It lets the client detect most
+   * changes of the credentials without keeping the old password in memory.
+   */
   short checksum() {
     return (short) (31 * user.hashCode() + Arrays.hashCode(password));
   }

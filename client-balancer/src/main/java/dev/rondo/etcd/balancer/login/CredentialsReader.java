@@ -16,14 +16,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Gets credentials from a supplier that may block or throw, on a thread that may block. A read ends
- * only when the supplier returns, so a supplier that hangs takes one thread, not one per login.
+ * Reads credentials from a supplier that may block or throw. The supplier runs on an executor that
+ * allows blocking.
+ *
+ * <p>A read completes only when the supplier returns, even after the {@link #TIMEOUT}. Because the
+ * next read does not start before then, a supplier that hangs occupies only one thread, not one
+ * thread per login.
  */
 final class CredentialsReader<T> {
-  /** The time after which a supplier is interrupted. */
+  /** How long a supplier may run before its thread is interrupted. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /** How long a read must have been running to be reported as the cause of a call's timeout. */
   private static final Duration OVERDUE = Duration.ofSeconds(1);
+
   private static final Logger log = ConnectionLog.get();
 
   private final Supplier<T> supplier;
@@ -39,7 +45,10 @@ final class CredentialsReader<T> {
     this.scheduler = scheduler;
   }
 
-  /** Starts a read; the previous one must have ended. Fails with {@link Code#UNAUTHENTICATED}. */
+  /**
+   * Starts a read. The previous read must have completed. If the supplier throws, the future fails
+   * with {@link Code#UNAUTHENTICATED}.
+   */
   CompletableFuture<T> read() {
     return CompletableFuture.supplyAsync(this::readNow, threads);
   }
@@ -65,7 +74,10 @@ final class CredentialsReader<T> {
     return timer;
   }
 
-  /** Returns whether the read in flight has taken long enough to be the reason for a timeout. */
+  /**
+   * Returns whether the current read has been running for long enough to be the likely cause of a
+   * call's timeout.
+   */
   synchronized boolean isOverdue() {
     return reading != null && scheduler.since(readingSince).compareTo(OVERDUE) >= 0;
   }
@@ -73,10 +85,14 @@ final class CredentialsReader<T> {
   private synchronized void end(Timer timer) {
     timer.cancel();
     reading = null;
-    Thread.interrupted(); // an interrupt was meant for the supplier only
+    Thread.interrupted(); // clear any interrupt, which was meant only for the supplier
   }
 
-  /** Keeps the class and stack trace of a supplier's exception. Its message may quote a secret. */
+  /**
+   * Converts a supplier's exception to an {@link EtcdException}. The result has the class name and
+   * the stack trace of the original, but not its message, which may contain a secret. Only the
+   * message of an {@link InvalidCredentialsException} is known to be safe, and is kept.
+   */
   private static EtcdException unreadable(Throwable thrown) {
     String reason =
         thrown instanceof InvalidCredentialsException
@@ -107,7 +123,7 @@ final class CredentialsReader<T> {
     }
   }
 
-  /** Interrupts the read in flight, and starts no other. */
+  /** Interrupts the current read, and rejects all later reads. */
   synchronized void close() {
     isClosed = true;
     interrupt();

@@ -22,17 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets tokens: when a token is first needed, and whenever a server refuses the current one, for
- * example because it has expired. One that only a restarted member refuses stays in use meanwhile.
+ * A {@link TokenSource} that obtains tokens by logging in. It logs in when a token is first needed,
+ * and again whenever a server rejects the current token, for example because the token has expired.
+ * If only a restarted member rejects the token, the token stays in use while a new one is obtained
+ * in the background.
  *
- * <p>At most one login is in flight, and all waiting calls share it. It has a timeout of its own,
- * so that a call with a short deadline does not end it for the others. Each login costs etcd a slow
- * password hash and a log entry. So logins start at least 100 ms apart, and one that is refused or
- * times out is followed by a pause, which grows. After a refusal, further logins fail immediately
- * during that pause.
+ * <p>At most one login is in flight, and all waiting calls share it. The login has its own timeout,
+ * so that a call with a short deadline does not cancel it for the other calls.
  *
- * <p>Credentials that rotate change at their source and on the server at different moments. If they
- * are refused or cannot be read, calls go on waiting, and the login is repeated after the pause.
+ * <p>Each login costs etcd a slow password hash and a Raft log entry. Logins therefore start at
+ * least 100 ms apart, and the client backs off exponentially after a login is rejected or times
+ * out. With a fixed password, calls that need a token fail immediately during the backoff after a
+ * rejection.
+ *
+ * <p>Rotating credentials never change at their source and in etcd at exactly the same moment, so a
+ * failure may be temporary. If such credentials are rejected or cannot be read, calls keep waiting,
+ * and the login is retried after the backoff.
  */
 public final class Login implements TokenSource {
 
@@ -41,7 +46,10 @@ public final class Login implements TokenSource {
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
 
-  /** All clients find a restarted member at once, so they spread their logins over this time. */
+  /**
+   * The maximum random delay before a background login. All clients notice a restarted member at
+   * the same time, so their logins must be spread out.
+   */
   private static final Duration SPREAD = Duration.ofSeconds(5);
 
   private final Authenticator authenticator;
@@ -51,15 +59,15 @@ public final class Login implements TokenSource {
 
   private volatile @Nullable Token current; // written under the lock
 
-  // All of this is guarded by the lock of this object.
+  // The following fields are guarded by this object's lock.
   private final Set<CompletableFuture<Token>> waiting = new LinkedHashSet<>();
   private final Backoff backoff;
   private final GrowingTimeout timeout =
       new GrowingTimeout(Duration.ofMinutes(2), Duration.ofMinutes(4));
-  private boolean isInFlight; // or scheduled
-  private long nextLoginAt; // at the earliest
-  private @Nullable EtcdException refusal; // of the last login
-  private @Nullable Token outdated; // a successor is on its way
+  private boolean isInFlight; // also true while a login is scheduled
+  private long nextLoginAt; // the earliest time at which the next login may start
+  private @Nullable EtcdException refusal; // why the last login was rejected, if it was
+  private @Nullable Token outdated; // the token that a background login is replacing
   private boolean isClosed;
 
   Login(Authenticator authenticator, LoginRules rules, Scheduler scheduler, Runnable onToken) {
@@ -71,12 +79,18 @@ public final class Login implements TokenSource {
     this.nextLoginAt = scheduler.nanoTime();
   }
 
-  /** Sends login requests. */
+  /**
+   * Obtains one token at a time, by sending a login request or by reading a token that the
+   * application supplies.
+   */
   interface Authenticator {
-    /** Requests a token; fails with an {@link EtcdException}. */
+    /** Requests a token. On an error, the future fails with an {@link EtcdException}. */
     CompletableFuture<Token> authenticate(Duration timeout);
 
-    /** Finds out whether the credentials differ from those of the last login, if that is cheap. */
+    /**
+     * Checks whether the credentials have changed since the last login. The result is always false
+     * if such a check could be expensive.
+     */
     default CompletableFuture<Boolean> hasChanged() {
       return CompletableFuture.completedFuture(false);
     }
@@ -173,7 +187,10 @@ public final class Login implements TokenSource {
     begin(() -> !waiting.isEmpty());
   }
 
-  /** Starts a login if one is needed, delayed if the last one was too recent. */
+  /**
+   * Starts a login if one is needed and none is in flight. The login is delayed if the rate limit
+   * or a backoff requires it.
+   */
   private void begin(BooleanSupplier isNeeded) {
     synchronized (this) {
       if (isInFlight || !isNeeded.getAsBoolean()) {
@@ -184,7 +201,11 @@ public final class Login implements TokenSource {
     authenticateAfterPause();
   }
 
-  /** Other credentials end the pause after a refusal, and a close ends any. */
+  /**
+   * Logs in as soon as the rate limit and the backoff allow it. During the backoff after a
+   * rejection, the credentials are checked every {@link #MIN_PAUSE}, and a change ends the backoff
+   * early. Closing the client cancels the wait.
+   */
   private void authenticateAfterPause() {
     long pause;
     boolean wasRefused;
@@ -219,9 +240,13 @@ public final class Login implements TokenSource {
     return nextLoginAt - scheduler.nanoTime();
   }
 
-  /** The pause grows if etcd may have hashed the password in vain. Called with the lock held. */
+  /**
+   * Sets the backoff after a failed login. The backoff grows only after a wrong password or a
+   * timeout, because etcd may have spent a password hash on such a login. Other permanent errors
+   * cause the minimum backoff. The caller must hold the lock.
+   */
   private void pauseAfter(Code code) {
-    outdated = null; // the next refusal may ask again
+    outdated = null; // lets the next rejection of the token start another background login
     timeout.requestEnded(/* hasExpired= */ isTimeout(code));
     long grown = code == Code.AUTH_FAILED || isTimeout(code) ? backoff.next().toNanos() : 0;
     if (grown > 0 || isPermanent(code)) {
@@ -229,7 +254,9 @@ public final class Login implements TokenSource {
     }
   }
 
-  /** Returns whether a login has taken too long for etcd or for this client. */
+  /**
+   * Returns whether this code means that a login has timed out, either in etcd or in the client.
+   */
   public static boolean isTimeout(Code code) {
     return switch (code) {
       case DEADLINE_EXCEEDED,
@@ -258,7 +285,7 @@ public final class Login implements TokenSource {
     if (known == null) {
       fail(failure);
     } else if (known.code() == Code.AUTH_NOT_ENABLED) {
-      succeed(Token.none(scheduler)); // until a server requires a user
+      succeed(Token.none(scheduler)); // send no token until a server requires authentication
     } else if (rules.waitsAfter(known.code())) {
       retry(known);
     } else {
@@ -311,14 +338,17 @@ public final class Login implements TokenSource {
       }
       failed = finish();
     }
-    log.debug("the login failed: {}", failure.toString()); // its callers get the exception
+    log.debug("the login failed: {}", failure.toString()); // the waiting calls report it
     failed.forEach(each -> each.completeExceptionally(failure));
     if (failure instanceof EtcdException known && isTimeout(known.code())) {
-      begin(() -> current != null); // nobody else would repeat a login in the background
+      begin(() -> current != null); // retry a background login, which no waiting call would restart
     }
   }
 
-  /** Ends the login, and returns the futures that the caller completes outside of the lock. */
+  /**
+   * Marks the login as finished, and returns the waiting futures. The caller must complete them
+   * after releasing the lock.
+   */
   private List<CompletableFuture<Token>> finish() {
     List<CompletableFuture<Token>> all = List.copyOf(waiting);
     waiting.clear();
@@ -343,7 +373,10 @@ public final class Login implements TokenSource {
     failed.forEach(each -> each.completeExceptionally(closed));
   }
 
-  /** Returns the exception of a failed login from the failure of a future of {@link #next}. */
+  /**
+   * Unwraps the failure of a future from {@link #next}. Returns empty if the failure is not an
+   * {@link EtcdException}.
+   */
   public static Optional<EtcdException> failure(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Requests tokens with a user name and a password. Keeps the only copy of the password, and erases
- * it when closed.
+ * Logs in with a user name and a password. It owns its copy of the password, and erases that copy
+ * when it is closed.
  *
- * <p>Only the server knows whether a line end belongs to a name or a password. So both readings are
- * tried, starting with the one that was last accepted, or else with the one that was given.
+ * <p>Credentials that come from a file often end with a line break, and only the server knows
+ * whether that line break is part of the user name or password. So if etcd rejects one form of the
+ * credentials (as given, or trimmed), the other form is tried. The form that etcd last accepted is
+ * sent first. Initially, that is the form as given.
  */
 final class PasswordAuthenticator implements Login.Authenticator {
   private final Calls calls;
@@ -26,9 +28,10 @@ final class PasswordAuthenticator implements Login.Authenticator {
   /**
    * Creates an authenticator.
    *
-   * @param calls calls without a token
-   * @param account erased by {@link #close}
-   * @param builderMethod the method that was given the account, which a refusal names
+   * @param calls sends the login requests, without a token
+   * @param account the credentials, which {@link #close} erases
+   * @param builderMethod the builder method that received the credentials, for the error message if
+   *     etcd rejects them
    */
   PasswordAuthenticator(Calls calls, Account account, String builderMethod) {
     this.calls = calls;

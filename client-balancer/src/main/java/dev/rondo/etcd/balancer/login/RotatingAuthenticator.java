@@ -7,27 +7,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Reads the credentials anew for each login. */
+/**
+ * An authenticator for rotating credentials, which it reads again from a file or a supplier for
+ * each login.
+ */
 final class RotatingAuthenticator<T> implements Login.Authenticator {
   private final CredentialsReader<T> reader;
   private final BiFunction<T, Duration, CompletableFuture<Token>> toToken;
-  private final boolean isFromFiles; // a supplier may be costly to ask
+  private final boolean isFromFiles; // only files are polled; a supplier may be expensive
   private volatile Optional<String> user = Optional.empty();
-  private volatile short checksum; // of the last account
+  private volatile short checksum; // of the account that the last login used
 
   private RotatingAuthenticator(
       Calls calls,
       Supplier<T> supplier,
       boolean isFromFiles,
       BiFunction<T, Duration, CompletableFuture<Token>> toToken) {
-    // not the application's executor, whose threads may all wait for this login
+    // Do not use the application's executor, because all of its threads may be waiting for this
+    // login.
     this.reader =
         new CredentialsReader<>(supplier, calls.background().executor(), calls.scheduler());
     this.toToken = toToken;
     this.isFromFiles = isFromFiles;
   }
 
-  /** Returns an authenticator that logs in with each account once, and then erases it. */
+  /**
+   * Returns an authenticator that reads an account for each login, and erases the account
+   * afterwards.
+   */
   static Login.Authenticator ofAccounts(
       Calls calls, Supplier<Account> accounts, boolean isFromFiles, String builderMethod) {
     return new RotatingAuthenticator<>(
@@ -40,7 +47,10 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
         });
   }
 
-  /** Returns an authenticator that needs no server, because its tokens are issued elsewhere. */
+  /**
+   * Returns an authenticator for tokens that are issued elsewhere. It only reads each token, and
+   * sends no request to etcd.
+   */
   static Login.Authenticator ofTokens(Calls calls, Supplier<String> tokens) {
     return new RotatingAuthenticator<>(
         calls,

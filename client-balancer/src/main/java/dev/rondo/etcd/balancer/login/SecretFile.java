@@ -17,12 +17,12 @@ final class SecretFile {
 
   private SecretFile() {}
 
-  /** Returns the contents as {@link #read} does. */
+  /** Returns the result of {@link #read} as a string. */
   static String text(Path file) {
     return new String(read(file));
   }
 
-  /** Returns the account of {@code user} with the password in a file. */
+  /** Returns an account for {@code user}, with the password from {@code passwordFile}. */
   static Account account(String user, Path passwordFile) {
     char[] password = read(passwordFile);
     try {
@@ -33,9 +33,11 @@ final class SecretFile {
   }
 
   /**
-   * Returns the contents without a byte order mark and the line ends after them.
+   * Returns the file's contents, without a leading byte order mark and without trailing line
+   * breaks.
    *
-   * @throws InvalidCredentialsException if the file cannot be read, is empty or is no short text
+   * @throws InvalidCredentialsException if the file cannot be read, is empty, is larger than {@link
+   *     #MAX_BYTES}, or is not valid text
    */
   private static char[] read(Path file) {
     byte[] buffer = new byte[MAX_BYTES + 1];
@@ -58,7 +60,8 @@ final class SecretFile {
     try {
       boolean isValid = !charset.newDecoder().decode(content, text, true).isError();
       text.flip();
-      // UTF-16 without a byte order mark is valid UTF-8, with a zero beside each letter
+      // Reject zero characters: ASCII text in UTF-16 without a byte order mark is also valid UTF-8,
+      // but decodes with a zero next to each letter.
       require(isValid && text.chars().noneMatch(letter -> letter == 0), file, "is not " + charset);
       return FileText.trim(text);
     } finally {

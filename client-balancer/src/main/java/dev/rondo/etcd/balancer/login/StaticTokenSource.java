@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.EtcdException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Provides a fixed token that the user has supplied, and that cannot be renewed. */
+/** Provides a fixed token that the application has supplied. The token cannot be renewed. */
 record StaticTokenSource(Token current) implements TokenSource {
 
   @Override

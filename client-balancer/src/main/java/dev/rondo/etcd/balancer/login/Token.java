@@ -13,34 +13,49 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token, or the result that the cluster needs none, and which members know it. A member refuses a
- * token that it does not know with the same error as one that has expired.
+ * An etcd authentication token, together with a record of which members have accepted or rejected
+ * it. A token with an empty text means that the cluster has authentication disabled. Thread-safe.
  *
- * <p>Tokens are compared by identity, so that the refusal of an old token does not affect a new one
- * with the same text. {@link #toString} does not show the text. Safe for use by many threads.
+ * <p>The record is needed because etcd returns the same error for an expired token as for a token
+ * that the member does not know, for example because the member is lagging or has restarted. In the
+ * second case, other members may still accept the token.
+ *
+ * <p>Tokens are compared by identity, so that the rejection of an old token does not affect a new
+ * token with the same text. {@link #toString} does not show the text.
  */
 public final class Token {
-  /** How long members may need to apply a login. */
+  /**
+   * How long a new token may be unknown to some members, because they have not yet applied the
+   * login's Raft log entry.
+   */
   private static final long YOUNG_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** From this age on, any refusal ends a token, because a restarted member never learns it. */
+  /**
+   * The age from which a rejection is no longer attributed to a lagging member, so that {@link
+   * #refusedBy} gives the token up. Waiting longer would not help, because a restarted member never
+   * learns an old token.
+   */
   private static final long OLD_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** etcd's default kind of token, which members learn from the log. A JWT needs no such entry. */
+  /**
+   * Matches a simple token, which is etcd's default token type. Members learn a simple token from
+   * the Raft log, whereas they can verify a JWT without a log entry.
+   */
   private static final Pattern SIMPLE = Pattern.compile("\\w+\\.\\d+");
 
   private static final Metadata.Key<String> KEY =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   private final String text;
-  private final @Nullable MemberKey firstToKnow; // null unless one member is known to be first
+  private final @Nullable MemberKey firstToKnow; // the issuer of a simple token, if known
   private final boolean isSimple;
   private final long youngNanos;
   private final Scheduler scheduler;
   private final long createdAt;
   private final Set<MemberKey> accepting = ConcurrentHashMap.newKeySet();
   private final Map<MemberKey, Long> avoidedUntilAge = new ConcurrentHashMap<>();
-  private final Set<MemberKey> reconnected = ConcurrentHashMap.newKeySet(); // until they accept it
+  // The members that the client has reconnected to, and that have not accepted the token since.
+  private final Set<MemberKey> reconnected = ConcurrentHashMap.newKeySet();
   private volatile boolean isVoid;
 
   private Token(String text, @Nullable MemberKey issuer, long youngNanos, Scheduler scheduler) {
@@ -53,9 +68,9 @@ public final class Token {
   }
 
   /**
-   * Returns the token of a login that has just succeeded.
+   * Returns the token from a login that has just succeeded.
    *
-   * @param issuer null if that is not known
+   * @param issuer the member that has answered the login, or null if that member is unknown
    */
   static Token issued(String text, @Nullable MemberKey issuer, Scheduler scheduler) {
     return new Token(text, issuer, YOUNG_NANOS, scheduler);
@@ -66,7 +81,10 @@ public final class Token {
     return new Token(text, null, SIMPLE.matcher(text).matches() ? YOUNG_NANOS : 0, scheduler);
   }
 
-  /** Returns the result of a login to a cluster without authentication. */
+  /**
+   * Returns the placeholder for a cluster that has authentication disabled. It adds no header to
+   * calls.
+   */
   static Token none(Scheduler scheduler) {
     return new Token("", null, 0, scheduler);
   }
@@ -79,13 +97,18 @@ public final class Token {
   }
 
   /**
-   * Returns whether the token is of etcd's default kind, which ends with an index of Raft's log.
+   * Returns whether this is a simple token, which is etcd's default token type. Its text ends with
+   * a Raft log index.
    */
   public boolean isSimple() {
     return isSimple;
   }
 
-  /** Records whether etcd waits for an index that its log does not have, as after a restore. */
+  /**
+   * Records whether requests with this token hang. That happens if the token contains a Raft log
+   * index that the cluster has not reached, for example after a restore from a backup, because etcd
+   * then waits for that index.
+   */
   public void setVoid(boolean given) {
     isVoid = given;
   }
@@ -94,17 +117,26 @@ public final class Token {
     return isVoid;
   }
 
-  /** Returns whether the token is so new that a refusal is no reason to get another. */
+  /**
+   * Returns whether the token is so new that some members may not know it yet. A rejection is then
+   * not a reason to log in again.
+   */
   public boolean isYoung() {
     return age() < youngNanos;
   }
 
-  /** Records a new connection to a member, which may have restarted. */
+  /**
+   * Records that the client has opened a new connection to this member, which means that the member
+   * may have restarted.
+   */
   public void connectedTo(MemberKey member) {
     reconnected.add(member);
   }
 
-  /** Returns whether this member may have restarted, and lost a token that the others know. */
+  /**
+   * Returns whether this member may have lost the token in a restart. That is the case if the
+   * client has reconnected to the member, and the member has not accepted the token since.
+   */
   public boolean mayBeForgottenBy(MemberKey member) {
     return reconnected.contains(member);
   }
@@ -114,16 +146,19 @@ public final class Token {
     return timeToReach(member).isZero() && !isAvoided(member);
   }
 
-  /** Returns how long this member may still need to apply the login. */
+  /**
+   * Returns how much longer this member may need to learn the token from the Raft log. Returns zero
+   * for the member that has issued the token, for a JWT, and if the issuer is unknown.
+   */
   public Duration timeToReach(MemberKey member) {
     return firstToKnow == null || firstToKnow.equals(member)
         ? Duration.ZERO
         : Duration.ofNanos(Math.max(0, youngNanos - age()));
   }
 
-  /** Records that a call with this token has succeeded. */
+  /** Records that a call with this token has succeeded at this member. */
   public void acceptedBy(MemberKey member) {
-    if (!accepting.contains(member)) { // unlike add, this takes no lock
+    if (!accepting.contains(member)) { // unlike add(), contains() takes no lock
       accepting.add(member);
     }
     avoidedUntilAge.remove(member);
@@ -131,9 +166,11 @@ public final class Token {
   }
 
   /**
-   * Records a refusal. The member is avoided until the token is twice as old.
+   * Records that this member has rejected the token. Calls avoid the member until the token is
+   * twice as old as it is now, and for at least 1 s.
    *
-   * @return whether other members may still accept the token
+   * @return whether other members may still accept the token. That is assumed if this member has
+   *     never accepted the token, and the token is younger than {@link #OLD_NANOS}.
    */
   public boolean refusedBy(MemberKey member) {
     long age = age();
@@ -141,12 +178,14 @@ public final class Token {
     return age < OLD_NANOS && !accepting.contains(member);
   }
 
-  /** Returns whether this member has refused the token, and has not accepted it since. */
+  /** Returns whether this member has rejected the token, and has not accepted it since. */
   public boolean wasRefusedBy(MemberKey member) {
     return avoidedUntilAge.containsKey(member);
   }
 
-  /** Returns the members that are avoided now, because they have refused the token. */
+  /**
+   * Returns the members that calls currently avoid, because those members have rejected the token.
+   */
   public Set<MemberKey> avoided() {
     return avoidedUntilAge.isEmpty()
         ? Set.of()
@@ -154,9 +193,9 @@ public final class Token {
   }
 
   /**
-   * Returns a test for the members that are avoided now and are still avoided when the test runs.
-   * Unlike {@link #avoided}, the test ignores later rejections, and also notices when the period
-   * for which a member is avoided has ended.
+   * Returns a predicate that matches the members that are avoided now, for as long as their current
+   * period of avoidance lasts. Rejections that are recorded after this call do not affect the
+   * predicate.
    */
   public Predicate<MemberKey> stillAvoided() {
     if (avoidedUntilAge.isEmpty()) {

@@ -5,37 +5,58 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the token for the calls and streams of a connection. Safe for use by many threads. */
+/**
+ * Provides the authentication token for the calls and streams of a {@code Connection}. Thread-safe.
+ */
 public sealed interface TokenSource permits StaticTokenSource, Login {
-  /** Returns the current token; null if the caller has to wait for {@link #next}. */
+  /**
+   * Returns the current token, or null if there is none and the caller has to use {@link #next}.
+   */
   @Nullable Token current();
 
   /**
-   * Returns a future for the next token. Each caller gets its own future, so that completing or
-   * cancelling it does not affect others. It may complete on an I/O thread.
+   * Returns a future for the current token, or for a new token if there is none. Each caller gets
+   * its own future, so that completing or cancelling it does not affect other callers. The future
+   * may complete on an I/O thread.
    */
   CompletableFuture<Token> next();
 
-  /** Discards {@code token}, because a server refused it, unless there can be no other. */
+  /**
+   * Discards {@code token} because a server has rejected it. Does nothing if the token is fixed, or
+   * has already been replaced.
+   */
   void refused(Token token);
 
-  /** Gets a successor for a token that one member has forgotten. It stays in use until then. */
+  /**
+   * Obtains a new token in the background, because one member has lost {@code token} in a restart.
+   * The old token stays in use until the new one arrives.
+   */
   default void replace(Token token) {}
 
-  /** Returns how many times a call or stream may request a new token after a refusal. */
+  /**
+   * Returns how many times one call or stream may request a new token after its token was rejected.
+   */
   int maxRenewals();
 
-  /** Returns why the last login was refused, for callers whose wait for a token has timed out. */
+  /**
+   * Returns why the last login was rejected, or empty if it was not. A call that times out while
+   * waiting for a token reports this reason.
+   */
   Optional<EtcdException> refusal();
 
-  /** Returns whether there is no token because the source of the credentials blocks. */
+  /**
+   * Returns whether there is no token because the supplier or file of the credentials is blocking.
+   */
   default boolean waitsForCredentials() {
     return false;
   }
 
-  /** Returns the name with which the client has last logged in; empty if it is given tokens. */
+  /**
+   * Returns the user name that the client logs in with. Returns empty if the application supplies
+   * tokens, or if rotating credentials have not been read for a login yet.
+   */
   Optional<String> user();
 
-  /** Erases all secrets. Futures that wait for a token fail. */
+  /** Erases all secrets, and fails the futures that are waiting for a token. */
   void close();
 }

@@ -9,12 +9,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials of a connection's user. {@code toString} does not show them.
+ * The credentials that the application has set on the builder: a password or a token, either fixed
+ * or rotating. {@code toString} does not show any secret.
  *
- * @param name how messages call these credentials
- * @param builderMethod the method that was given these credentials, as messages write it
- * @param source returns the source of tokens for a new connection, from calls without a token and
- *     an action that runs whenever there is a new token
+ * @param name the term for these credentials in messages: "the password" or "the token"
+ * @param builderMethod the builder method that received the credentials, as it appears in messages,
+ *     such as {@code user(...)}
+ * @param source creates the {@link TokenSource} for a new connection. Its arguments are a {@link
+ *     Calls} that sends requests without a token, and a callback to run whenever there is a new
+ *     token.
  */
 public record UserCredentials(
     String name, String builderMethod, BiFunction<Calls, Runnable, TokenSource> source) {
@@ -33,22 +36,26 @@ public record UserCredentials(
         calls -> new PasswordAuthenticator(calls, account.copy(), USER));
   }
 
-  /** Returns credentials with a password that is checked now, and read for each login. */
+  /**
+   * Returns credentials whose password is read from a file for each login. The file is also read
+   * once now, so that an invalid file is reported immediately.
+   */
   public static UserCredentials passwordFrom(String user, Path passwordFile) {
     return checked(() -> SecretFile.account(user, passwordFile));
   }
 
   /**
-   * Returns credentials with a name and a password that are checked now, and read for each login.
+   * Returns credentials whose user name and password are read from files for each login. The files
+   * are also read once now, so that an invalid file is reported immediately.
    */
   public static UserCredentials passwordFrom(Path userFile, Path passwordFile) {
     return checked(() -> SecretFile.account(SecretFile.text(userFile), passwordFile));
   }
 
   /**
-   * Returns credentials that are requested for each login.
+   * Returns credentials that are requested from {@code supplier} for each login.
    *
-   * @param toAccount returns an account that the login may erase
+   * @param toAccount converts the supplier's result to an account, which is erased after the login
    */
   public static <T> UserCredentials passwordFrom(
       Supplier<T> supplier, Function<T, Account> toAccount) {
@@ -77,14 +84,20 @@ public record UserCredentials(
         (login, onToken) -> new StaticTokenSource(Token.supplied(token, login.scheduler())));
   }
 
-  /** Returns credentials with a token that is checked now, and read whenever one is needed. */
+  /**
+   * Returns credentials whose token is read from a file whenever the client needs a new token. The
+   * file is also read once now, so that an invalid file is reported immediately.
+   */
   public static UserCredentials tokenFrom(Path file) {
     Supplier<String> read = () -> validToken("the token in " + file, SecretFile.text(file));
     var unused = read.get();
     return tokenFrom(read);
   }
 
-  /** Returns credentials with a token that is requested whenever one is needed. */
+  /**
+   * Returns credentials whose token is requested from {@code supplier} whenever the client needs a
+   * new token.
+   */
   public static UserCredentials tokenFrom(Supplier<String> supplier) {
     return login(
         TOKEN,
