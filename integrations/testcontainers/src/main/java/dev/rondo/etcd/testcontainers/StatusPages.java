@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  */
 final class StatusPages {
   private static final int TIMEOUT_MILLIS = 2000;
-  private static final int PAUSE_MILLIS = 50;
+  private static final int POLL_INTERVAL_MILLIS = 50;
 
   private StatusPages() {}
 
@@ -40,7 +40,7 @@ final class StatusPages {
     Optional<T> answer = question.get();
     while (answer.isEmpty() && timeout.compareTo(Duration.ofNanos(System.nanoTime() - start)) > 0) {
       try {
-        Thread.sleep(PAUSE_MILLIS);
+        Thread.sleep(POLL_INTERVAL_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IllegalStateException("interrupted while waiting for etcd", e);

@@ -105,7 +105,7 @@ public record JetcdCalls(
    * client is closed.
    */
   public <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> operation) {
-    return forProgram(inTurn(operation));
+    return forApplication(startAfterEarlierWatches(operation));
   }
 
   /**
@@ -113,17 +113,18 @@ public record JetcdCalls(
    * future.
    */
   public <T> CompletableFuture<T> startUncancellable(Supplier<CompletableFuture<T>> operation) {
-    return forProgram(inTurn(operation).copy());
+    return forApplication(startAfterEarlierWatches(operation).copy());
   }
 
-  private <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> operation) {
+  private <T> CompletableFuture<T> startAfterEarlierWatches(
+      Supplier<CompletableFuture<T>> operation) {
     if (isClosed.getAsBoolean()) {
       return CompletableFuture.failedFuture(closed());
     }
     return barrier == null ? operation.get() : barrier.pass(operation, direct.settings().timeout());
   }
 
-  private <T> CompletableFuture<T> forProgram(CompletableFuture<T> call) {
+  private <T> CompletableFuture<T> forApplication(CompletableFuture<T> call) {
     JetcdFuture<T> future = JetcdFuture.of(call, style, executor, direct.scheduler());
     if (leaderless != null) {
       leaderless.add(future, call);

@@ -71,12 +71,13 @@ public final class WatchBarrier {
     HeldCall<T> held = new HeldCall<>(operation);
     calls
         .scheduler()
-        .unlessDone(held, Timer.nanos(timeout), () -> held.failUnlessStarted(late(timeout)));
+        .unlessDone(
+            held, Timer.nanos(timeout), () -> held.failUnlessStarted(timeoutFailure(timeout)));
     add(held);
     return held;
   }
 
-  private EtcdException late(Duration timeout) {
+  private EtcdException timeoutFailure(Duration timeout) {
     String detail =
         "not sent, because the call had to wait for an earlier watch, which was not created within "
             + DurationText.of(timeout);

@@ -162,8 +162,8 @@ final class BridgedKv implements KV {
 
   @Override
   public CompletableFuture<CompactResponse> compact(long revision, CompactOption option) {
-    JetcdCalls patient = option.isPhysical() ? idempotent.withoutTimeout() : idempotent;
-    return patient.call(
+    JetcdCalls compactionCalls = option.isPhysical() ? idempotent.withoutTimeout() : idempotent;
+    return compactionCalls.call(
         Messages.rpc(Rpcs.Kv.COMPACT, KVGrpc.getCompactMethod()),
         CompactionRequest.newBuilder()
             .setRevision(revision)

@@ -149,9 +149,9 @@ final class BridgedMaintenance implements Maintenance {
         (response, failure) -> {
           Duration left =
               settings.timeout().minusNanos(calls.direct().scheduler().nanoTime() - start);
-          boolean isAway =
+          boolean isUnavailable =
               failure instanceof EtcdException known && known.code() == Code.UNAVAILABLE;
-          return isAway && !left.isNegative()
+          return isUnavailable && !left.isNegative()
               ? overNewConnection(
                   List.of(endpoint.authority()), calls, other -> call.apply(other.within(left)))
               : bound;
@@ -172,12 +172,12 @@ final class BridgedMaintenance implements Maintenance {
     return anyMember
         .withoutTimeout()
         .start(
-            () -> SnapshotStream.start(anyMember, piece -> piece.getBlob().writeTo(destination)));
+            () -> SnapshotStream.start(anyMember, chunk -> chunk.getBlob().writeTo(destination)));
   }
 
   @Override
   public void snapshot(StreamObserver<SnapshotResponse> observer) {
-    SnapshotStream.PieceConsumer consumer = observer::onNext;
+    SnapshotStream.ChunkConsumer consumer = observer::onNext;
     var unused =
         anyMember
             .withoutTimeout()

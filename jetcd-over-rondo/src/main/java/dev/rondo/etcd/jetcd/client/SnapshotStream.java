@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotResponse> {
   /** Processes the chunks of a snapshot. It may block. */
-  interface PieceConsumer {
-    void accept(SnapshotResponse piece) throws IOException;
+  interface ChunkConsumer {
+    void accept(SnapshotResponse chunk) throws IOException;
   }
 
   private final JetcdCalls calls;
-  private final PieceConsumer consumer;
+  private final ChunkConsumer consumer;
   private final Executor tasks;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private final TokenRenewals tokens = new TokenRenewals();
   private @Nullable RpcStream<SnapshotRequest> stream;
   private long size;
 
-  private SnapshotStream(JetcdCalls calls, PieceConsumer consumer) {
+  private SnapshotStream(JetcdCalls calls, ChunkConsumer consumer) {
     this.calls = calls;
     this.consumer = consumer;
     this.tasks = new SerialExecutor(calls.threads());
@@ -47,7 +47,7 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
    * Starts a download. The future completes with the snapshot's size in bytes, after the consumer
    * has processed the last chunk.
    */
-  static CompletableFuture<Long> start(JetcdCalls calls, PieceConsumer consumer) {
+  static CompletableFuture<Long> start(JetcdCalls calls, ChunkConsumer consumer) {
     SnapshotStream snapshot = new SnapshotStream(calls, consumer);
     snapshot.tasks.execute(snapshot::open);
     return snapshot.result;
@@ -65,10 +65,10 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
   }
 
   @Override
-  public void onMessage(io.etcd.jetcd.api.SnapshotResponse piece) {
+  public void onMessage(io.etcd.jetcd.api.SnapshotResponse chunk) {
     try {
-      consumer.accept(new SnapshotResponse(piece));
-      size += piece.getBlob().size();
+      consumer.accept(new SnapshotResponse(chunk));
+      size += chunk.getBlob().size();
       requireNonNull(stream).request(1);
     } catch (Throwable e) {
       result.completeExceptionally(EtcdExceptionFactory.toEtcdException(e));

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRemovals {
   /** How long the client assumes that a put without a response may still be applied. */
-  private static final Duration LATEST_PUT = Duration.ofMinutes(10);
+  private static final Duration MAX_PUT_DELAY = Duration.ofMinutes(10);
 
   private final QueueContext context;
 
@@ -58,7 +58,7 @@ final class KeyRemovals {
   void putUnanswered(Bytes key) {
     unansweredPuts.merge(key, 1, Integer::sum);
     context.after(
-        LATEST_PUT,
+        MAX_PUT_DELAY,
         () -> {
           if (unansweredPuts.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1)
               == null) {

@@ -194,7 +194,7 @@ final class QueueWait {
             context.kvWithoutTimeout(),
             Txn.of(Op.get(key)),
             this::foundLeftover,
-            unread -> endUnlessWanted());
+            unread -> restartOrEnd());
       } else {
         end();
       }
@@ -221,10 +221,10 @@ final class QueueWait {
       created = own.createRevision();
       isRemovable |= created.compareTo(newestHeld) > 0;
     }
-    endUnlessWanted();
+    restartOrEnd();
   }
 
-  private void endUnlessWanted() {
+  private void restartOrEnd() {
     if (hasNewCaller) {
       start();
     } else {

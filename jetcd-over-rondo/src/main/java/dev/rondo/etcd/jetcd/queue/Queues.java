@@ -190,10 +190,10 @@ public final class Queues {
         .direct()
         .scheduler()
         .closeWait()
-        .await(inTask(this::giveUp), CloseWait.AT_CLIENT_CLOSE);
+        .await(inTask(this::failAllWaits), CloseWait.AT_CLIENT_CLOSE);
   }
 
-  private CompletableFuture<Void> giveUp() {
+  private CompletableFuture<Void> failAllWaits() {
     isClosed = true;
     removals.close();
     List<QueueWait> open = List.copyOf(waits.values());

@@ -75,20 +75,20 @@ public final class BuilderSettings {
   }
 
   private static DropInSettings dropIn(ClientBuilder from, GrpcTarget target) {
-    Duration quiet =
+    Duration pingInterval =
         from.keepaliveTime() == null
             ? JetcdCalls.NO_TIMEOUT
             : JetcdCalls.validTimeout(
                 Collections.max(List.of(MIN_KEEPALIVE_TIME, from.keepaliveTime())));
-    Duration ping =
+    Duration pingTimeout =
         JetcdCalls.validTimeout(
             Objects.requireNonNullElse(from.keepaliveTimeout(), DEFAULT_KEEPALIVE_TIMEOUT));
     Duration keepWarm =
-        Objects.equals(from.keepaliveWithoutCalls(), true) ? quiet : JetcdCalls.NO_TIMEOUT;
+        Objects.equals(from.keepaliveWithoutCalls(), true) ? pingInterval : JetcdCalls.NO_TIMEOUT;
     String authority = authority(from, target);
     RetrySettings retries = RetrySettings.of(from);
     return new DropInSettings(
-        quiet.plus(ping),
+        pingInterval.plus(pingTimeout),
         keepWarm,
         authority.isEmpty() ? null : checked(authority),
         scheduler -> retries.limit(scheduler::nanoTime));

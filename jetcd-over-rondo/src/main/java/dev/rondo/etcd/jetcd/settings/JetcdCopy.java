@@ -18,7 +18,7 @@ record JetcdCopy(Kind kind, String location) {
    * Class files that exist in jetcd but not in the bridge. The first exists since jetcd 0.7, and
    * the second in older versions.
    */
-  private static final List<String> THEIRS =
+  private static final List<String> JETCD_ONLY_CLASSES =
       List.of("io/etcd/jetcd/impl/ClientImpl.class", "io/etcd/jetcd/ClientImpl.class");
 
   private static final String SHARED = "io/etcd/jetcd/ClientBuilder.class";
@@ -63,7 +63,7 @@ record JetcdCopy(Kind kind, String location) {
    * {@link Kind}.
    */
   static Optional<JetcdCopy> find() {
-    return THEIRS.stream()
+    return JETCD_ONLY_CLASSES.stream()
         .flatMap(JetcdCopy::locations)
         .map(location -> new JetcdCopy(kind(location), location))
         .min(Comparator.comparing(JetcdCopy::kind));
