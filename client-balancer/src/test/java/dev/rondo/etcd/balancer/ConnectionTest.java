@@ -251,7 +251,7 @@ class ConnectionTest {
           .hasMessageContaining("exceeds maximum size");
     }
     assertThatThrownBy(() -> Connection.builder().maxResponseBytes(0))
-        .hasMessage("maxResponseBytes must be at least 1, was 0");
+        .hasMessage("maxResponseBytes must be at least 1, but was 0");
   }
 
   @Test

@@ -237,7 +237,8 @@ class CredentialReloadTest {
         Connection plaintext = Connection.builder().endpoints(server.endpoint()).build()) {
       assertThatThrownBy(() -> plaintext.replaceTls(Tls.system()))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessage("replaceTls needs a connection with https or unixs, was built with http");
+          .hasMessage(
+              "replaceTls needs https or unixs endpoints, but the connection was built with http");
     }
     assertThatThrownBy(() -> closed.replaceTls(Tls.system()))
         .isInstanceOf(EtcdException.class)

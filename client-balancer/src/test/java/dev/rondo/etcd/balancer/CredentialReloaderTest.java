@@ -248,9 +248,11 @@ class CredentialReloaderTest {
         .isEmpty();
     assertThatThrownBy(() -> Tls.builder().reloadEvery(Duration.ofMillis(99)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("reloadEvery must be at least PT0.1S, or zero for never, was PT0.099S");
+        .hasMessage(
+            "reloadEvery must be at least 100 ms, or zero to disable reloading, but was 99 ms");
     assertThatThrownBy(() -> Tls.builder().reloadEvery(Duration.ofSeconds(-1)))
-        .hasMessage("reloadEvery must be at least PT0.1S, or zero for never, was PT-1S");
+        .hasMessage(
+            "reloadEvery must be at least 100 ms, or zero to disable reloading, but was -1 s");
   }
 
   @Test

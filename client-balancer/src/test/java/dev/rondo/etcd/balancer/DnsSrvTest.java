@@ -135,7 +135,7 @@ class DnsSrvTest {
           .isInstanceOfSatisfying(
               EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.UNAVAILABLE))
           .hasMessageContaining(
-              "no endpoint could be reached within PT2S: "
+              "no endpoint could be reached within 2 s: "
                   + SECURE
                   + ": no usable SRV records found, but "
                   + CLEAR
@@ -337,10 +337,10 @@ class DnsSrvTest {
   void whatContradictsItselfIsRefused() {
     assertThatThrownBy(() -> builder(IN_THE_CLEAR).endpoints("http://127.0.0.1:1").build())
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("endpoints are either given or found by DNS");
+        .hasMessageContaining("endpoints(...) and discover(...) cannot be combined");
     assertThatThrownBy(() -> builder(IN_THE_CLEAR).tls(Tls.system()).build())
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("tls settings need endpoints with https");
+        .hasMessageContaining("TLS settings need https or unixs endpoints");
     assertThatThrownBy(
             () ->
                 Connection.builder()
@@ -348,7 +348,7 @@ class DnsSrvTest {
                     .followMembers(MemberSync.DEFAULT)
                     .build())
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("followMembers needs endpoints with http or https");
+        .hasMessageContaining("followMembers needs http or https endpoints");
   }
 
   @ParameterizedTest
@@ -356,7 +356,7 @@ class DnsSrvTest {
   void aDomainThatIsNoneIsRefused(String domain) {
     assertThatThrownBy(() -> DnsSrv.of(domain))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("domain must be a name such as example.com, was \"" + domain + "\"");
+        .hasMessage("domain must be a name such as example.com, but was \"" + domain + "\"");
   }
 
   @ParameterizedTest

@@ -128,18 +128,18 @@ class EndpointTest extends ParserContract {
   }
 
   static Stream<Arguments> wrongLists() {
-    String form = "host:port, [IPv6 address]:port or a URL such as https://10.0.0.1:2379, was ";
+    String form = "host:port, [IPv6 address]:port or a URL such as https://10.0.0.1:2379, but was ";
     return Stream.of(
-        arguments("", "endpoints must name at least one endpoint, was empty"),
+        arguments("", "endpoints must contain at least one endpoint"),
         arguments(" ,\r\n", "at least one endpoint"),
         arguments("[]", "at least one endpoint"),
         arguments(
             "http://a:1,https://b:1",
-            "endpoints must all have the same scheme, was given http://a:1 and https://b:1"),
+            "endpoints must all have the same scheme, but the list contains http://a:1 and https://b:1"),
         arguments("unix:///a,http://b:1", "the same scheme"),
         arguments(
             "http://a:2379,A",
-            "endpoints must name each endpoint once, was given http://a:2379 twice"),
+            "endpoints must not contain duplicates, but http://a:2379 is listed twice"),
         arguments("a:2379,22379", form + "\"22379\""),
         arguments("a: 2379", form + "\"a:\""),
         arguments(":2379", form + "\":2379\""),
@@ -206,9 +206,10 @@ class EndpointTest extends ParserContract {
   @Test
   void aConnectionNeedsEndpointsAndCredentialsThatFitThem() {
     assertThatThrownBy(() -> Connection.builder().build())
-        .hasMessage("a connection needs at least one endpoint, was given none");
+        .hasMessage("a connection needs at least one endpoint, but none was configured");
     assertThatThrownBy(() -> Connection.builder().endpoints("http://a:1").tls(Tls.system()).build())
-        .hasMessage("tls settings need endpoints with https or unixs, was given http://a:1");
+        .hasMessage(
+            "TLS settings need https or unixs endpoints, but the builder was given http://a:1");
   }
 
   @ParameterizedTest
@@ -218,7 +219,9 @@ class EndpointTest extends ParserContract {
     assertThatThrownBy(() -> Tls.builder().serverName(name))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "serverName must be a host name or an IP address without a port, was \"" + name + '"');
+            "serverName must be a host name or an IP address without a port, but was \""
+                + name
+                + '"');
   }
 
   @ParameterizedTest
@@ -245,9 +248,10 @@ class EndpointTest extends ParserContract {
     assertThatThrownBy(() -> Connection.builder().endpoints(url).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "endpoint must have a file name without brackets, unless the tls settings have a"
-                + " serverName, was "
-                + url);
+            "TLS cannot use the socket file name of "
+                + url
+                + " as the server name, because it contains brackets; rename the file, or set"
+                + " Tls.Builder.serverName(...)");
     Tls named = Tls.builder().serverName("localhost").build();
     Connection.builder().endpoints(url).tls(named).build().close();
   }

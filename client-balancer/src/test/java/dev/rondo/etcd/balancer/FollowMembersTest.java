@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -370,7 +371,8 @@ class FollowMembersTest {
     for (Duration interval : List.of(Duration.ofMillis(999), Duration.ofDays(2))) {
       assertThatThrownBy(() -> MemberSync.builder().interval(interval))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("interval must be between PT1S and PT24H, was " + interval);
+          .hasMessage(
+              "interval must be between 1 s and 24 h, but was " + DurationText.of(interval));
     }
   }
 }

@@ -183,7 +183,7 @@ class HostNameTest {
             () ->
                 Connection.builder().dnsServers(InetSocketAddress.createUnresolved("dns.test", 53)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("dnsServers must be given by address, was given dns.test");
+        .hasMessageContaining("a server in dnsServers must have an IP address, but was dns.test");
     assertThatThrownBy(() -> Connection.builder().dnsServers())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at least one server");

@@ -329,7 +329,7 @@ class LoggedInCallsTest {
     EtcdException failure = failure(get(within(Calls.over(connection), Duration.ofMillis(300))));
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(failure).hasMessageStartingWith("get: not logged in within PT0.3S");
+    assertThat(failure).hasMessageStartingWith("get: not logged in within 300 ms");
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(logins()).singleElement().matches(login -> !login.isCancelled());
     var second = get();
@@ -368,7 +368,7 @@ class LoggedInCallsTest {
 
     assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
     assertThat(failure)
-        .hasMessageStartingWith("get: no endpoint could be reached within PT0.3S")
+        .hasMessageStartingWith("get: no endpoint could be reached within 300 ms")
         .hasMessageContaining(SystemTexts.CONNECTION_REFUSED);
   }
 
@@ -506,8 +506,8 @@ class LoggedInCallsTest {
     assertThatThrownBy(() -> Connection.builder().user("a", "b").token("c"))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
-            "a connection has either a user with a password or a token, was given both"
-                + " user(...) and token(...)");
+            "a user and a token cannot be combined, but the builder was given both"
+                + " user(...) and token(...); remove one of them");
     assertThatThrownBy(() -> Connection.builder().token("c").user("a", "b".toCharArray()))
         .isInstanceOf(IllegalStateException.class);
   }

@@ -571,7 +571,7 @@ class MemberIdentificationTest {
     assertThatThrownBy(() -> Blocking.await(put(hasty)))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.NO_LEADER))
-        .hasMessageContaining("no member named a leader within PT0.3S");
+        .hasMessageContaining("no member reported a leader within 300 ms");
   }
 
   @Test

@@ -239,8 +239,7 @@ class ReconnectTest {
           .isInstanceOfSatisfying(
               EtcdException.class,
               e -> assertThat(e.code()).isEqualTo(responds ? Code.NOT_ETCD : Code.UNAVAILABLE))
-          .hasMessageContaining(
-              "no endpoint could be reached" + (responds ? ": " : " within PT4S"));
+          .hasMessageContaining("no endpoint could be reached" + (responds ? ": " : " within 4 s"));
       await().until(() -> connection.endpoints().get(0).lastFailure().isPresent());
       EndpointStatus status = connection.endpoints().get(0);
       Calls pinned = Calls.over(connection).at(status.endpoint());

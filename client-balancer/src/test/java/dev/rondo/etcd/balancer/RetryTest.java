@@ -315,7 +315,7 @@ class RetryTest {
                         .call(GET, RangeRequest.getDefaultInstance(), response -> response)));
 
     assertThat(thrown.code()).isEqualTo(Code.NO_LEADER);
-    assertThat(thrown).hasMessageContaining("given up after PT1S");
+    assertThat(thrown).hasMessageContaining("gave up retrying after 1 s");
   }
 
   @Test
@@ -332,7 +332,7 @@ class RetryTest {
                         calls.settings().with(call -> call.timeout(Duration.ofMillis(300))))));
 
     assertThat(thrown.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
-    assertThat(thrown).hasMessageContaining("no response within PT0.3S");
+    assertThat(thrown).hasMessageContaining("timed out after 300 ms");
     await().until(() -> servers.stream().mapToLong(ScriptedServer::cancelledCalls).sum() == 1);
   }
 
@@ -438,7 +438,7 @@ class RetryTest {
     assertThatThrownBy(() -> Calls.over(connection).at(Endpoint.parse("http://192.0.2.1:2379")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("endpoint must be one of")
-        .hasMessageContaining("was http://192.0.2.1:2379");
+        .hasMessageContaining("but was http://192.0.2.1:2379");
   }
 
   @Test

@@ -216,7 +216,8 @@ class StreamLimitTest {
               assertThat(failure)
                   .hasMessage(
                       "put: the server allows 100 streams on a connection, and none was free within"
-                          + " PT0.3S [endpoint "
+                          + " 300 ms. Raise etcd's --max-concurrent-streams or the proxy's limit,"
+                          + " or use several clients [endpoint "
                           + leader.endpoint()
                           + ", attempts 1]");
             });

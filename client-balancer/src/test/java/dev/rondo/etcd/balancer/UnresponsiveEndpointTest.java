@@ -506,18 +506,18 @@ class UnresponsiveEndpointTest {
     assertThatThrownBy(
             () -> Connection.builder().liveness(Duration.ofMillis(99), Duration.ofSeconds(1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("threshold must be PT0.1S to PT1H, was PT0.099S");
+        .hasMessage("threshold must be between 100 ms and 1 h, but was 99 ms");
     assertThatThrownBy(
             () -> Connection.builder().liveness(Duration.ofHours(2), Duration.ofSeconds(1)))
-        .hasMessage("threshold must be PT0.1S to PT1H, was PT2H");
+        .hasMessage("threshold must be between 100 ms and 1 h, but was 2 h");
     assertThatThrownBy(() -> Connection.builder().liveness(Duration.ofSeconds(1), Duration.ZERO))
-        .hasMessage("probe must be PT0.1S to PT1H, was PT0S");
+        .hasMessage("probe must be between 100 ms and 1 h, but was 0 s");
   }
 
   @Test
   @SuppressWarnings("deprecation")
   void keepAliveIsTheSameSetting() {
     assertThatThrownBy(() -> Connection.builder().keepAlive(Duration.ofSeconds(1), Duration.ZERO))
-        .hasMessage("probe must be PT0.1S to PT1H, was PT0S");
+        .hasMessage("probe must be between 100 ms and 1 h, but was 0 s");
   }
 }

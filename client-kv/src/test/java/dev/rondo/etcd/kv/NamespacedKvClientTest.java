@@ -119,9 +119,9 @@ class NamespacedKvClientTest {
     var before = server.kv.with(call -> call.timeout(Duration.ofMillis(300))).namespace("a/");
     var after = kv.async().with(call -> call.timeout(Duration.ofMillis(301)));
 
-    assertThatThrownBy(() -> before.put("k", "v")).hasMessageContaining("response within PT0.3S");
+    assertThatThrownBy(() -> before.put("k", "v")).hasMessageContaining("timed out after 300 ms");
     assertThatThrownBy(() -> after.put("k", "v").join())
-        .hasMessageContaining("response within PT0.301S");
+        .hasMessageContaining("timed out after 301 ms");
     assertThat(server.script.received(KVGrpc.getPutMethod()))
         .containsExactly(put("a/k"), put("a/k"));
   }

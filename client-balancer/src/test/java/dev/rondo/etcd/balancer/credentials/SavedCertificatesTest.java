@@ -180,7 +180,7 @@ class SavedCertificatesTest {
   @Test
   void noFilesDoNotMeanTheTrustStoreOfTheJdk() {
     assertThatThrownBy(() -> Tls.builder().trust())
-        .hasMessage("trust must name at least one file, was empty");
+        .hasMessage("trust must be given at least one file");
   }
 
   @ParameterizedTest

@@ -196,8 +196,8 @@ class RotatingCredentialsTest {
     List<String> steps = new CopyOnWriteArrayList<>();
     Connection connection = connect(within(100).tokenFrom(() -> block(steps)));
 
-    assertFails(get(connection), Code.DEADLINE_EXCEEDED, "not logged in within PT0.1S");
-    assertFails(get(connection), Code.DEADLINE_EXCEEDED, "not logged in within PT0.1S");
+    assertFails(get(connection), Code.DEADLINE_EXCEEDED, "not logged in within 100 ms");
+    assertFails(get(connection), Code.DEADLINE_EXCEEDED, "not logged in within 100 ms");
     await().until(() -> !steps.isEmpty());
     connection.close();
 
@@ -208,7 +208,8 @@ class RotatingCredentialsTest {
   void aTimeoutNamesASupplierThatBlocks() {
     Connection connection =
         connect(within(100).tokenFrom(() -> block(new CopyOnWriteArrayList<>())));
-    String reason = "not logged in within PT0.1S: the supplier or file of the credentials blocks";
+    String reason =
+        "not logged in within 100 ms: still waiting for the credentials supplier or file";
 
     await().untilAsserted(() -> assertFails(get(connection), Code.DEADLINE_EXCEEDED, reason));
   }

@@ -102,7 +102,7 @@ class ProxyHandshakeTest {
   @Test
   void socketFilesHaveNoProxy() {
     assertThatThrownBy(() -> Connection.builder().endpoints("unix:a").httpProxy(address).build())
-        .hasMessage("httpProxy needs endpoints with http or https, was given unix://a");
+        .hasMessage("httpProxy needs http or https endpoints, but the builder was given unix://a");
   }
 
   @ParameterizedTest

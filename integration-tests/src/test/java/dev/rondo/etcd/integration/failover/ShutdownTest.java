@@ -193,7 +193,8 @@ class ShutdownTest {
 
     assertThatThrownBy(() -> client.maintenance().status(Endpoint.parse(other.endpoint())))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("endpoint must be one of [" + listed.endpoint() + "], was " + other.endpoint());
+        .hasMessage(
+            "endpoint must be one of [" + listed.endpoint() + "], but was " + other.endpoint());
     assertThat(KvCall.LOCAL_GET.of(connect(other).kv(), "key").memberId())
         .isEqualTo(MemberId.of(other.id()));
     assertThat(KvCall.LOCAL_GET.of(client.kv(), "key").memberId())

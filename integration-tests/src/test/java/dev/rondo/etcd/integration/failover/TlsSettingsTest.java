@@ -120,7 +120,8 @@ class TlsSettingsTest {
   void aServerNameIsNotBlank() {
     assertThatThrownBy(() -> Tls.builder().serverName(" "))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("serverName must be a host name or an IP address without a port, was \" \"");
+        .hasMessage(
+            "serverName must be a host name or an IP address without a port, but was \" \"");
   }
 
   @Test
@@ -130,7 +131,8 @@ class TlsSettingsTest {
     assertThatThrownBy(() -> Etcd.builder().endpoints("http://127.0.0.1:2379").tls(tls).build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
-            "tls settings need endpoints with https or unixs, was given http://127.0.0.1:2379");
+            "TLS settings need https or unixs endpoints, but the builder was given"
+                + " http://127.0.0.1:2379");
   }
 
   @Test
@@ -152,7 +154,8 @@ class TlsSettingsTest {
     assertThatThrownBy(() -> Tls.builder().sslContext(context).trust(CERTIFICATES.ca()).build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
-            "sslContext has trust and identity of its own, so neither must be given beside it");
+            "sslContext cannot be combined with trust, trustStore, identity or keyStore;"
+                + " configure the certificates in the SSLContext instead");
     assertThatThrownBy(
             () ->
                 Tls.builder()

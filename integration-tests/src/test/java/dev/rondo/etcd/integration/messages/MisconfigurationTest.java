@@ -49,7 +49,7 @@ class MisconfigurationTest {
                     .allMatch(status -> status.lastFailure().isPresent()));
     assertThatThrownBy(() -> etcd.kv().with(call -> call.timeout(ofSeconds(1))).get("k"))
         .isExactlyInstanceOf(EtcdException.class)
-        .hasMessageContaining("no endpoint could be reached within PT1S");
+        .hasMessageContaining("no endpoint could be reached within 1 s");
   }
 
   @Test

@@ -71,7 +71,7 @@ class MistakesTest {
             "TLS settings for http",
             plain().tls(trusting().build()),
             this::put,
-            "tls settings need endpoints with https",
+            "TLS settings need https or unixs endpoints",
             "http://127.0.0.1"),
         mistake(
             "a TTL in milliseconds",
@@ -165,7 +165,7 @@ class MistakesTest {
             "no quorum, write",
             leaderless(),
             this::put,
-            "no member named a leader within PT10S",
+            "no member reported a leader within 10 s",
             "majority of the members"),
         mistake(
             "no quorum, read",

@@ -214,7 +214,7 @@ class MembersBehindANameTest {
           catchThrowableOfType(
               EtcdException.class, () -> hasty.defragmentMember(MemberId.of(0xabc)));
       assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
-      assertThat(failure).hasMessageContaining("no connection led to member abc");
+      assertThat(failure).hasMessageContaining("could not reach member abc");
       assertThatThrownBy(() -> maintenance.statusOfMember(MemberId.of(0)))
           .isInstanceOf(IllegalArgumentException.class);
     }

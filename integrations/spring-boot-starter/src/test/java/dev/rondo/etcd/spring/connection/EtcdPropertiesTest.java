@@ -183,7 +183,7 @@ class EtcdPropertiesTest {
   @Test
   void thereIsNoDefaultEndpoint() {
     assertThatThrownBy(() -> open(bind("")))
-        .hasMessageContainingAll("rondo.etcd.endpoints", "was given none");
+        .hasMessageContainingAll("rondo.etcd.endpoints", "none was configured");
   }
 
   private static void open(EtcdProperties properties, EtcdBuilderCustomizer... customizers) {
