@@ -126,7 +126,7 @@ final class ChannelGeneration {
    */
   boolean isOver() {
     EndpointBalancer made = balancer;
-    return hasFailed || (made != null && (made.hasNoEventLoops() || made.isGivenUp()));
+    return hasFailed || (made != null && (made.hasNoEventLoops() || made.needsReplacement()));
   }
 
   /** Closes all TCP connections. Calls in flight fail. */

@@ -385,7 +385,7 @@ final class EndpointBalancer extends LoadBalancer {
    * Returns whether gRPC has shut this balancer down, or a task in the synchronization context has
    * thrown an exception. In both cases, the channel must be replaced. May be called on any thread.
    */
-  boolean isGivenUp() {
+  boolean needsReplacement() {
     return isShutDown || synchronization.hasFailed();
   }
 

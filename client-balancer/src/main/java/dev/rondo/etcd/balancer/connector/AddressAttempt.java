@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class AddressAttempt {
 
   /** The delay before the identity probe is sent again after a transient error. */
-  private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
+  private static final Duration PROBE_RETRY_DELAY = Duration.ofMillis(100);
 
   /**
    * The reason for dropping a connection on which a response had a different cluster ID. The next
@@ -54,7 +54,7 @@ final class AddressAttempt {
     /** The connection is established, but the member has not been identified and accepted yet. */
     IDENTIFYING,
     /** The attempt has succeeded, and the connection has been handed to the attempt's owner. */
-    IN_PLACE,
+    SUCCEEDED,
     /** The attempt has failed, or was cancelled. */
     ABANDONED
   }
@@ -88,7 +88,7 @@ final class AddressAttempt {
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
     connection.watchSenders(
         context.search().mayHideMembers() && !pool.isConnected(),
-        () -> context.synchronization().execute(() -> pool.balancesRequests(connection)),
+        () -> context.synchronization().execute(() -> pool.onL7BalancerDetected(connection)),
         () -> context.synchronization().execute(() -> pool.drop(connection, OTHER_CLUSTER)));
     this.monitored =
         MonitoredConnection.of(
@@ -151,7 +151,7 @@ final class AddressAttempt {
   }
 
   private void broken(ConnectFailure why) {
-    if (phase == Phase.IN_PLACE) {
+    if (phase == Phase.SUCCEEDED) {
       pool.lost(connection);
     } else {
       fail(why);
@@ -200,7 +200,7 @@ final class AddressAttempt {
       timedOut(); // the probe's deadline came first: unlike ConnectTimeout, it counts stalls
     } else if (FailureReason.code(status).isTransient()) {
       // Retry instead of using the member unidentified, because it may belong to another cluster.
-      context.timers().schedule(this::probe, PROBE_PAUSE);
+      context.timers().schedule(this::probe, PROBE_RETRY_DELAY);
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }
@@ -220,7 +220,7 @@ final class AddressAttempt {
 
   private void succeed(@Nullable MemberReport report, Duration probeTime) {
     if (!isOver()) {
-      end(Phase.IN_PLACE);
+      end(Phase.SUCCEEDED);
       pool.connectTimeout().requestEnded(/* hasExpired= */ false);
       pool.setConnectTime(context.scheduler().since(startedAt));
       connection.becomeReady(report == null ? 0 : report.memberId(), probeTime);
@@ -260,7 +260,7 @@ final class AddressAttempt {
   }
 
   private boolean isOver() {
-    return phase == Phase.IN_PLACE || phase == Phase.ABANDONED;
+    return phase == Phase.SUCCEEDED || phase == Phase.ABANDONED;
   }
 
   private void end(Phase last) {

@@ -23,7 +23,7 @@ sealed interface ConnectorPhase {
    * The last connection attempt has failed. When the timer {@code retry} fires, the connector
    * either starts the next attempt or extends the backoff.
    */
-  record BackingOff(Timer retry, ConnectPause pause) implements ConnectorPhase {}
+  record BackingOff(Timer retry, ReconnectBackoff pause) implements ConnectorPhase {}
 
   /**
    * The backoff after a failed connection attempt. It may be extended while enough other members
@@ -33,7 +33,7 @@ sealed interface ConnectorPhase {
    * @param down how long the member had been down when the backoff started
    * @param servingVoters how many healthy voting members were connected when the backoff started
    */
-  record ConnectPause(long start, Duration down, long servingVoters) {
+  record ReconnectBackoff(long start, Duration down, long servingVoters) {
     private static final Duration MAX = Duration.ofSeconds(5);
 
     /**

@@ -6,9 +6,9 @@ import dev.rondo.etcd.balancer.cluster.ClusterIdMismatchException;
 import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.connector.ConnectAttempt.ConnectGoal;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.BackingOff;
-import dev.rondo.etcd.balancer.connector.ConnectorPhase.ConnectPause;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Connecting;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Outdated;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.ReconnectBackoff;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Replacing;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Resting;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
@@ -52,7 +52,7 @@ public final class EndpointConnector
    * would take too long to notice that a cluster is available again.
    *
    * <p>The backoff may be longer for a member that is not urgently needed; see {@link
-   * ConnectPause}.
+   * ReconnectBackoff}.
    */
   static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
@@ -253,11 +253,11 @@ public final class EndpointConnector
     // Do not extend the backoff after a timeout, because such an attempt already takes seconds.
     Duration down =
         why.kind() == FailureKind.UNRESPONSIVE ? Duration.ZERO : scheduler.since(connectedUntil);
-    backOff(delay, new ConnectPause(scheduler.nanoTime(), down, context.servingVoters()));
+    backOff(delay, new ReconnectBackoff(scheduler.nanoTime(), down, context.servingVoters()));
     context.onChange().run();
   }
 
-  private void backOff(Duration step, ConnectPause pause) {
+  private void backOff(Duration step, ReconnectBackoff pause) {
     enter(new BackingOff(context.timers().schedule(() -> stepEnded(pause), step), pause));
   }
 
@@ -265,7 +265,7 @@ public final class EndpointConnector
    * Extends the backoff by one step, or starts the next attempt. A long backoff consists of short
    * steps, so that the client reconnects soon if it loses another member in the meantime.
    */
-  private void stepEnded(ConnectPause pause) {
+  private void stepEnded(ReconnectBackoff pause) {
     Duration step = backoff.longest();
     if (pause.mayLast(scheduler.since(pause.start()).plus(step), context.servingVoters())) {
       backOff(step, pause);
@@ -341,11 +341,11 @@ public final class EndpointConnector
    */
   private void disconnected(ConnectFailure why) {
     EndpointFailure now = why.describe(endpoint);
-    boolean isNews =
+    boolean shouldReport =
         connectorStatus.state() == State.CONNECTED
             || connectorStatus.description().filter(last -> last.code() == now.code()).isEmpty();
     lastFailure = why;
-    if (isNews) {
+    if (shouldReport) {
       if (now.code() == Code.CLUSTER_ID_MISMATCH) {
         log.warn("{} is not used: {}", endpoint, now.reason());
       }

@@ -168,7 +168,7 @@ public final class EndpointPool implements SearchedEndpoint {
    * its oldest connection and closes the others. A connection that carries streams is kept too, so
    * that those streams need not fail over.
    */
-  void balancesRequests(EndpointConnection connection) {
+  void onL7BalancerDetected(EndpointConnection connection) {
     if (memberOf(connection).isEmpty() || connection.health().isBalancer()) {
       return;
     }
@@ -250,8 +250,8 @@ public final class EndpointPool implements SearchedEndpoint {
       drop(member.connection(), mismatch);
       return;
     }
-    boolean isNews = !report.equals(member.report());
-    if (isNews) {
+    boolean hasChanged = !report.equals(member.report());
+    if (hasChanged) {
       // Record the version again, because the member may reveal it only once the client has a
       // token.
       context.cluster().reached(member.key(), report.version(), members.size() == 1);
@@ -260,7 +260,7 @@ public final class EndpointPool implements SearchedEndpoint {
     member.accept(report);
     context.leaders().reportReceived(report);
     context.leaders().forgetUnlessReported();
-    if (isNews) {
+    if (hasChanged) {
       context.onChange().run();
     }
   }

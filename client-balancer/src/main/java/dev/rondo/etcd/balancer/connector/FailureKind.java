@@ -35,7 +35,7 @@ public enum FailureKind {
       "Check the SRV records. To allow targets outside the domain, set"
           + " Tls.Builder.serverName(...), or pass their CA to Tls.Builder.trust(...)"),
   UNTRUSTED(true, "Pass the cluster's CA certificate to Tls.Builder.trust(...)"),
-  CLIENT_REFUSED(
+  CLIENT_CERTIFICATE_REJECTED(
       true, "Pass a client certificate that the server trusts to Tls.Builder.identity(...)"),
   /** Any other reason. There is no advice for this kind. */
   OTHER(false, "");
@@ -77,7 +77,7 @@ public enum FailureKind {
     } else if (has(CertificateException.class, cause)) {
       return UNTRUSTED;
     }
-    return CredentialBundle.isAboutOurCertificate(cause) ? CLIENT_REFUSED : OTHER;
+    return CredentialBundle.isAboutOurCertificate(cause) ? CLIENT_CERTIFICATE_REJECTED : OTHER;
   }
 
   private static boolean has(Class<? extends Throwable> type, @Nullable Throwable cause) {
@@ -100,6 +100,6 @@ public enum FailureKind {
         || this == WRONG_NAME
         || this == OUTSIDE_DOMAIN
         || this == UNTRUSTED
-        || this == CLIENT_REFUSED;
+        || this == CLIENT_CERTIFICATE_REJECTED;
   }
 }

@@ -43,8 +43,8 @@ public final class Login implements TokenSource {
 
   private static final Logger log = LoggerFactory.getLogger(Login.class);
 
-  private static final Duration MIN_PAUSE = Duration.ofMillis(500);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
 
   /**
    * The maximum random delay before a background login. All clients notice a restarted member at
@@ -75,7 +75,7 @@ public final class Login implements TokenSource {
     this.rules = rules;
     this.scheduler = scheduler;
     this.onToken = onToken;
-    this.backoff = new Backoff(scheduler, MIN_PAUSE, MAX_PAUSE, 0.5);
+    this.backoff = new Backoff(scheduler, MIN_BACKOFF, MAX_BACKOFF, 0.5);
     this.nextLoginAt = scheduler.nanoTime();
   }
 
@@ -124,8 +124,8 @@ public final class Login implements TokenSource {
       if (isClosed) {
         return CompletableFuture.failedFuture(new CancellationException("the client was closed"));
       }
-      boolean isPausing = !isInFlight && nanosUntilNextLogin() > 0;
-      if (isPausing && refusal != null && !rules.waitsAfter(refusal.code())) {
+      boolean isBackingOff = !isInFlight && nanosUntilNextLogin() > 0;
+      if (isBackingOff && refusal != null && !rules.waitsAfter(refusal.code())) {
         return CompletableFuture.failedFuture(refusal);
       }
       waiting.add(token);
@@ -198,25 +198,25 @@ public final class Login implements TokenSource {
       }
       isInFlight = true;
     }
-    authenticateAfterPause();
+    authenticateAfterBackoff();
   }
 
   /**
    * Logs in as soon as the rate limit and the backoff allow it. During the backoff after a
-   * rejection, the credentials are checked every {@link #MIN_PAUSE}, and a change ends the backoff
-   * early. Closing the client cancels the wait.
+   * rejection, the credentials are checked every {@link #MIN_BACKOFF}, and a change ends the
+   * backoff early. Closing the client cancels the wait.
    */
-  private void authenticateAfterPause() {
+  private void authenticateAfterBackoff() {
     long pause;
-    boolean wasRefused;
+    boolean wasRejected;
     synchronized (this) {
       pause = nanosUntilNextLogin();
-      wasRefused = refusal != null;
+      wasRejected = refusal != null;
     }
     if (pause <= 0) {
       authenticate();
-    } else if (wasRefused && pause > MIN_PAUSE.toNanos()) {
-      scheduler.after(MIN_PAUSE, this::checkCredentials);
+    } else if (wasRejected && pause > MIN_BACKOFF.toNanos()) {
+      scheduler.after(MIN_BACKOFF, this::checkCredentials);
     } else {
       scheduler.after(Duration.ofNanos(pause), this::authenticate);
     }
@@ -231,7 +231,7 @@ public final class Login implements TokenSource {
                   if (failure == null && hasChanged) {
                     authenticate();
                   } else {
-                    authenticateAfterPause();
+                    authenticateAfterBackoff();
                   }
                 });
   }
@@ -245,12 +245,12 @@ public final class Login implements TokenSource {
    * timeout, because etcd may have spent a password hash on such a login. Other permanent errors
    * cause the minimum backoff. The caller must hold the lock.
    */
-  private void pauseAfter(Code code) {
+  private void backOffAfter(Code code) {
     outdated = null; // lets the next rejection of the token start another background login
     timeout.requestEnded(/* hasExpired= */ isTimeout(code));
     long grown = code == Code.AUTH_FAILED || isTimeout(code) ? backoff.next().toNanos() : 0;
     if (grown > 0 || isPermanent(code)) {
-      nextLoginAt = scheduler.nanoTime() + Math.max(grown, MIN_PAUSE.toNanos());
+      nextLoginAt = scheduler.nanoTime() + Math.max(grown, MIN_BACKOFF.toNanos());
     }
   }
 
@@ -310,17 +310,17 @@ public final class Login implements TokenSource {
   }
 
   private void retry(EtcdException failure) {
-    boolean isNews;
+    boolean shouldReport;
     synchronized (this) {
       if (isClosed) {
         return;
       }
-      isNews = refusal == null || refusal.code() != failure.code();
+      shouldReport = refusal == null || refusal.code() != failure.code();
       refusal = failure;
-      pauseAfter(failure.code());
+      backOffAfter(failure.code());
       isInFlight = false;
     }
-    if (isNews) {
+    if (shouldReport) {
       ConnectionLog.get().warn("calls are waiting for valid credentials: {}", failure.getMessage());
     }
     beginIfAwaited();
@@ -334,7 +334,7 @@ public final class Login implements TokenSource {
       }
       refusal = failure instanceof EtcdException known && isPermanent(known.code()) ? known : null;
       if (failure instanceof EtcdException known) {
-        pauseAfter(known.code());
+        backOffAfter(known.code());
       }
       failed = finish();
     }

@@ -41,12 +41,12 @@ final class PasswordAuthenticator implements Login.Authenticator {
 
   @Override
   public CompletableFuture<Token> authenticate(Duration timeout) {
-    return sendEachReading(timeout)
+    return sendEachForm(timeout)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withAdvice(failure)));
   }
 
   private Throwable withAdvice(Throwable failure) {
-    if (!isRefusal(failure)) {
+    if (!isRejection(failure)) {
       return failure;
     }
     EtcdException refusal = Login.failure(failure).orElseThrow();
@@ -56,7 +56,7 @@ final class PasswordAuthenticator implements Login.Authenticator {
         refusal.code(), refusal.outcome(), refusal.operation(), reason, refusal);
   }
 
-  private CompletableFuture<Token> sendEachReading(Duration timeout) {
+  private CompletableFuture<Token> sendEachForm(Duration timeout) {
     Account trimmed = account.trimmed();
     if (trimmed == null) {
       return send(account, timeout);
@@ -65,26 +65,26 @@ final class PasswordAuthenticator implements Login.Authenticator {
     return send(isTrimmedFirst ? trimmed : account, timeout)
         .exceptionallyCompose(
             failure ->
-                isRefusal(failure)
+                isRejection(failure)
                     ? switchTo(isTrimmedFirst ? account : trimmed, timeout)
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private static boolean isRefusal(Throwable failure) {
+  private static boolean isRejection(Throwable failure) {
     return Login.failure(failure).filter(known -> known.code() == Code.AUTH_FAILED).isPresent();
   }
 
-  private CompletableFuture<Token> switchTo(Account reading, Duration timeout) {
-    return send(reading, timeout)
+  private CompletableFuture<Token> switchTo(Account form, Duration timeout) {
+    return send(form, timeout)
         .thenApply(
             token -> {
-              prefersTrimmed = !reading.equals(account);
+              prefersTrimmed = !form.equals(account);
               return token;
             });
   }
 
-  private CompletableFuture<Token> send(Account reading, Duration timeout) {
-    return calls.within(timeout).call(Rpcs.Auth.LOGIN, reading.toRequest(), this::token);
+  private CompletableFuture<Token> send(Account form, Duration timeout) {
+    return calls.within(timeout).call(Rpcs.Auth.LOGIN, form.toRequest(), this::token);
   }
 
   private Token token(AuthenticateResponse response) {
