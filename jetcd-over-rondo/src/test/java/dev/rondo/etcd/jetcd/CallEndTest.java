@@ -52,7 +52,7 @@ class CallEndTest {
     server.on(KVGrpc.getPutMethod(), (put, call) -> {});
 
     assertThatThrownBy(client.getKVClient().put(KEY, KEY)::join)
-        .hasMessageContainingAll("DEADLINE_EXCEEDED", "PT4S");
+        .hasMessageContainingAll("DEADLINE_EXCEEDED", " 4 s");
   }
 
   @Test

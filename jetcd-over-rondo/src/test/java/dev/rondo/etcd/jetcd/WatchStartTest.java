@@ -141,7 +141,7 @@ class WatchStartTest {
     client.getWatchClient().watch(KEY, response -> {});
 
     assertThatThrownBy(client.getKVClient().put(KEY, KEY)::join)
-        .hasMessageContaining("no endpoint could be reached within PT4S");
+        .hasMessageContaining("no endpoint could be reached within 4 s");
   }
 
   @Test

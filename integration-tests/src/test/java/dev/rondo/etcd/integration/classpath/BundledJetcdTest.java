@@ -79,7 +79,8 @@ class BundledJetcdTest {
     jars.addAll(jetcd());
 
     assertThat(run(List.of(FatJar.of(jars, folder.resolve("application.jar")))))
-        .contains("were merged into ", "application.jar", EXCLUSION, "leave io/etcd/** of that jar")
+        .contains(
+            "were merged into ", "application.jar", EXCLUSION, "exclude that jar's io/etcd/**")
         .doesNotContain(ClientProgram.LAST_WORDS);
   }
 

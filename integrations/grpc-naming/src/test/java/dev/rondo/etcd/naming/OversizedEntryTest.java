@@ -27,7 +27,8 @@ class OversizedEntryTest {
     var address = new ServiceAddress("shop.invalid", 80, Map.of("large", "x".repeat(LIMIT)));
 
     assertThatThrownBy(() -> ServiceAddress.codec().encode(address))
-        .hasMessageStartingWith("an entry with its metadata must be at most 262144 bytes");
+        .hasMessageStartingWith(
+            "a registry entry, including its metadata, must be at most 256 KiB");
   }
 
   @Test

@@ -55,14 +55,15 @@ class EarlyErrorsTest {
                 .withMessageStartingWith(name + "() needs a started container"));
     assertThatThrownBy(cluster::endpoints).hasMessageContaining("etcd-0 was not started");
     assertThatThrownBy(cluster::awaitHealthy).hasMessageContaining("etcd-0 was not started");
-    assertThatThrownBy(cluster::awaitLeader).hasMessageContaining("0 of 3 run");
+    assertThatThrownBy(cluster::awaitLeader).hasMessageContaining("0 of 3 members are running");
   }
 
   @Test
   void numbersOfMembersAreChecked() {
     assertThatThrownBy(() -> new EtcdContainerCluster(IMAGE, 0))
-        .hasMessage("members must be at least 1, was 0");
-    assertThatThrownBy(() -> cluster.member(3)).hasMessage("index must be between 0 and 2, was 3");
+        .hasMessage("members must be at least 1, but was 0");
+    assertThatThrownBy(() -> cluster.member(3))
+        .hasMessage("index must be between 0 and 2, but was 3");
   }
 
   @Test

@@ -53,9 +53,10 @@ class EtcdContainerClusterTest {
       cluster.members().forEach(EtcdContainer::kill);
 
       cluster.member(2).restart(); // in another order, so that the members get other IP addresses
-      assertThatThrownBy(cluster::awaitLeader).hasMessageContaining("but 1 of 3 run");
+      assertThatThrownBy(cluster::awaitLeader)
+          .hasMessageContaining("only 1 of 3 members are running");
       assertThatThrownBy(cluster.member(2).withStartupTimeout(Duration.ofMillis(1))::awaitHealthy)
-          .hasMessageStartingWith("etcd-2 is not healthy after PT0.001S");
+          .hasMessageStartingWith("etcd-2 is not healthy after 1 ms");
       cluster.member(0).restart();
       cluster.member(1).restart();
       cluster.withStartupTimeout(Duration.ofMinutes(1)).awaitHealthy();

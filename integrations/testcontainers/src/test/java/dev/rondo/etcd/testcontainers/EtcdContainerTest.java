@@ -75,7 +75,7 @@ class EtcdContainerTest {
 
     assertThatThrownBy(server::start)
         .isInstanceOf(ContainerLaunchException.class)
-        .hasMessageStartingWith("etcd did not start. It has printed:")
+        .hasMessageStartingWith("etcd did not start. Its output was:")
         .hasMessageContaining("flag provided but not defined: -no-such-flag");
   }
 
@@ -87,7 +87,7 @@ class EtcdContainerTest {
 
     assertThatThrownBy(server::start)
         .isInstanceOf(ContainerLaunchException.class)
-        .hasMessageStartingWith("etcd is not healthy after PT0.001S");
+        .hasMessageStartingWith("etcd is not healthy after 1 ms");
     assertThat(server.getContainerId()).isNull();
   }
 

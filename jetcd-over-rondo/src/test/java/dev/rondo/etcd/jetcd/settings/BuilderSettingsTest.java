@@ -41,9 +41,9 @@ class BuilderSettingsTest {
         row("lazyInitialization has no effect", builder -> builder.lazyInitialization(false)),
         row("useVertx has no effect", builder -> builder.useVertx()),
         row("discovery has no effect", builder -> builder.discovery(true)),
-        row("does not log in", builder -> builder.password(TEXT)),
+        row("does not authenticate", builder -> builder.password(TEXT)),
         row(
-            "does not log in",
+            "does not authenticate",
             builder -> builder.user(ByteSequence.EMPTY).password(ByteSequence.EMPTY)),
         row("used without TLS", builder -> builder.endpoints("https://etcd.test")),
         row("is one endpoint", builder -> builder.target("dns:///etcd.test:2379")));
@@ -94,7 +94,7 @@ class BuilderSettingsTest {
     try (var property = SystemProperty.set("rondo.jetcd.timeout", text)) {
       assertThatIllegalArgumentException()
           .isThrownBy(Client.builder().endpoints("http://etcd.test")::build)
-          .withMessageStartingWith("rondo.jetcd.timeout must be a time above zero, such as 500ms")
+          .withMessageStartingWith("rondo.jetcd.timeout must be a positive duration, such as 500ms")
           .withMessageEndingWith("was " + text);
     }
   }
@@ -103,7 +103,7 @@ class BuilderSettingsTest {
   void whatCannotWorkIsRefusedWithoutItsPassword() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Client.builder().target("consul://etcd").build())
-        .withMessageContaining("must have the scheme ip, dns, dns+srv, http or https, was consul");
+        .withMessageContaining("scheme must be ip, dns, dns+srv, http or https, but was consul");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Client.builder().endpoints("http://user:s3 cret@host"))
         .withMessageEndingWith("was \"http://***@host\"")
