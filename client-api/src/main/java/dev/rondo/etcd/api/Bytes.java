@@ -9,14 +9,22 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * An immutable sequence of bytes: a key or a value.
+ * An immutable sequence of bytes, used for etcd keys and values. Thread-safe.
+ *
+ * <pre>{@code
+ * Bytes prefix = Bytes.utf8("orders/");
+ * Bytes orderKey = prefix.append(Bytes.utf8("17"));
+ * String id = orderKey.from(prefix.size()).utf8(); // "17"
+ * }</pre>
  *
  * <p>The factory methods copy their input once. The client does not copy the bytes again when it
- * sends them. The order is that of keys in etcd: lexicographic by unsigned bytes; a prefix comes
- * before longer sequences.
+ * sends them.
  *
- * <p>{@link #utf8()} returns the content as text. {@link #toString} does not, because values may be
- * secrets.
+ * <p>{@link #compareTo} sorts in the same order as etcd sorts keys: lexicographically, with bytes
+ * compared as unsigned numbers. A sequence comes before any longer sequence that starts with it.
+ *
+ * <p>To get the content as text, call {@link #utf8()}. {@link #toString} hides the content, because
+ * values may be secrets.
  */
 public final class Bytes implements Comparable<Bytes> {
   static {
@@ -49,12 +57,17 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
   }
 
-  /** Returns a copy of {@code array}, like {@link #of(byte...)}. Kotlin needs no {@code *} here. */
+  /**
+   * Returns a copy of {@code array}. This method is equivalent to {@link #of(byte...)}, but Kotlin
+   * code can call it without the spread operator ({@code *}).
+   */
   public static Bytes copyOf(byte[] array) {
     return of(requireNonNull(array, "array"));
   }
 
-  /** Returns a copy of the remaining bytes of {@code buffer}, whose position does not change. */
+  /**
+   * Returns a copy of the remaining bytes of {@code buffer}. The buffer's position does not change.
+   */
   public static Bytes of(ByteBuffer buffer) {
     requireNonNull(buffer, "buffer");
     byte[] copy = new byte[buffer.remaining()];
@@ -79,9 +92,9 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the byte at {@code index}, counted from 0.
+   * Returns the byte at the zero-based {@code index}.
    *
-   * @throws IndexOutOfBoundsException if there is no such byte
+   * @throws IndexOutOfBoundsException if {@code index} is negative, or not less than {@link #size}
    */
   public byte at(int index) {
     return array[index];
@@ -103,9 +116,10 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the bytes from {@code start} on, counted from 0.
+   * Returns the bytes from the zero-based index {@code start} to the end, like {@link
+   * String#substring(int)}.
    *
-   * @throws IndexOutOfBoundsException if {@code start} is negative or beyond the end
+   * @throws IndexOutOfBoundsException if {@code start} is negative or greater than {@link #size}
    */
   public Bytes from(int start) {
     if (start < 0 || start > array.length) {
@@ -117,7 +131,7 @@ public final class Bytes implements Comparable<Bytes> {
         : new Bytes(Arrays.copyOfRange(array, start, array.length));
   }
 
-  /** Returns a copy that the caller may change. */
+  /** Returns the bytes in a new array, which the caller may modify. */
   public byte[] toByteArray() {
     return array.clone();
   }
@@ -127,29 +141,33 @@ public final class Bytes implements Comparable<Bytes> {
     return ByteBuffer.wrap(array).asReadOnlyBuffer();
   }
 
-  /** Returns these bytes decoded from UTF-8. Malformed parts become U+FFFD. */
+  /** Decodes these bytes as UTF-8 text. Malformed input is replaced with the character U+FFFD. */
   public String utf8() {
     return new String(array, UTF_8);
   }
 
   /**
-   * Decodes these bytes, for example those of a key. To decode a value, use {@link
-   * KeyValue#value(Codec)}.
+   * Decodes these bytes with {@code codec}. Use this method for a key, for example. For a value,
+   * prefer {@link KeyValue#value(Codec)}, whose exception tells you which key has the invalid
+   * value.
    *
-   * @throws DecodingException if {@code codec} fails
+   * @throws DecodingException if {@code codec} throws an exception or returns null
    */
   public <T> T as(Codec<T> codec) {
     requireNonNull(codec, "codec");
     return DecodingException.decode(codec, this, null);
   }
 
-  /** Does the same as {@link #as}, whose name is a keyword in Kotlin. */
+  /**
+   * Decodes these bytes with {@code codec}. This method is an alias for {@link #as}, because {@code
+   * as} is a keyword in Kotlin.
+   */
   public <T> T decode(Codec<T> codec) {
     requireNonNull(codec, "codec");
     return as(codec);
   }
 
-  /** Returns these bytes in lower-case hexadecimal, two digits for each. */
+  /** Returns these bytes in lower-case hexadecimal, with two digits per byte. */
   public String hex() {
     return HexFormat.of().formatHex(array);
   }
@@ -171,9 +189,12 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the size, never the content: for that, call {@link #utf8()} or {@link #hex}. It shows
-   * no hash either, because a short secret could be found by trying. So different bytes of one size
-   * print alike, and a test should compare their {@code utf8()}.
+   * Returns a description that shows the size but never the content, which may be a secret. To see
+   * the content, call {@link #utf8()} or {@link #hex}.
+   *
+   * <p>The description does not include a hash either, because a short secret could be recovered
+   * from its hash by brute force. All sequences of the same size therefore look the same when
+   * printed. In a test, compare the results of {@code utf8()} to get a useful failure message.
    */
   @Override
   public String toString() {

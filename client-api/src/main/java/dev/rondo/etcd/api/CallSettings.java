@@ -11,25 +11,37 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings for the calls of a client: timeout, retries, and where callbacks run. Every client has a
- * {@code with} method to change them.
+ * The settings that control how a client makes its calls: the timeout, retries, batching, and the
+ * executor for callbacks. Immutable and thread-safe.
+ *
+ * <p>A <i>call</i> is one operation that you start, such as a {@code put}. The client may make
+ * several <i>attempts</i> to complete a call. Every client has a {@code with} method that returns a
+ * copy of the client with different settings:
  *
  * <pre>{@code
  * KvClient patient = kv.with(call -> call.timeout(Duration.ofMinutes(1)));
  * KvClient retrying = kv.with(call -> call.idempotent(true));
  * }</pre>
+ *
+ * <p>{@link Builder} describes each setting and its default.
  */
 public final class CallSettings {
-  /** A timeout of ten seconds. Writes are retried only if they were certainly not applied. */
+  /**
+   * The default settings. The timeout is 10 seconds, and a write is retried only if the earlier
+   * attempts were certainly not applied.
+   */
   public static final CallSettings DEFAULT = new Builder().build();
 
   private static final Duration LONGEST = Duration.ofDays(365);
 
-  /** What the application has called. */
+  /**
+   * The name and the timeout of an operation that the application has called, and that the client
+   * carries out in several steps. Errors of the steps report these values.
+   */
   private record WholeOperation(String name, Duration timeout) {}
 
   private final Duration timeout;
-  private final @Nullable WholeOperation whole; // null unless these calls are its steps
+  private final @Nullable WholeOperation whole; // null unless calls are steps of an operation
   private final boolean idempotent;
   private final boolean exactlyOnce;
   private final boolean batching;
@@ -52,12 +64,17 @@ public final class CallSettings {
     this.executor = builder.executor;
   }
 
-  /** Returns a builder that starts with {@link #DEFAULT}. */
+  /** Returns a builder that starts with the {@linkplain #DEFAULT default settings}. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Returns a copy of these settings with changes. */
+  /**
+   * Returns a modified copy of these settings.
+   *
+   * @param changes receives a builder that starts with these settings. Any setting that it does not
+   *     change keeps its value.
+   */
   public CallSettings with(Consumer<Builder> changes) {
     requireNonNull(changes, "changes");
     Builder builder = new Builder();
@@ -85,30 +102,43 @@ public final class CallSettings {
     return idempotent;
   }
 
-  /** Returns whether writes of keys are retried like reads, and still applied only once. */
+  /**
+   * Returns whether puts, deletes and transactions are retried in a way that applies each of them
+   * at most once. See {@link Builder#exactlyOnce}.
+   */
   public boolean isExactlyOnce() {
     return exactlyOnce;
   }
 
-  /** Returns whether concurrent calls of single keys may be sent as one transaction. */
+  /**
+   * Returns whether concurrent single-key calls may be sent as one transaction. See {@link
+   * Builder#batching}.
+   */
   public boolean isBatching() {
     return batching;
   }
 
-  /** Returns whether a call waits, within its timeout, while no endpoint is reachable. */
+  /**
+   * Returns whether a call waits for a connection, up to its timeout, if no endpoint is reachable.
+   * See {@link Builder#waitForReady}.
+   */
   public boolean isWaitForReady() {
     return waitForReady;
   }
 
-  /** Returns whether observers see calls as background work; see {@link Builder#background}. */
+  /**
+   * Returns whether calls are reported to call observers as background work. See {@link
+   * Builder#background}.
+   */
   public boolean isBackground() {
     return background;
   }
 
   /**
-   * Returns whether calls stand in for those of another client library. They then follow the
-   * connection's settings for that, leases are renewed after a third of their time to live, and a
-   * watch that finds no leader starts from the revision of a member.
+   * Returns whether calls are made by a drop-in replacement for another client library, such as the
+   * jetcd bridge. Drop-in calls use the connection's {@code DropInSettings}. Also, if a drop-in
+   * watch has no start revision and the cluster has no leader, the watch starts after a member's
+   * local revision.
    *
    * @hidden
    */
@@ -119,7 +149,8 @@ public final class CallSettings {
   }
 
   /**
-   * Returns the call of which observers see these calls as steps; null for the application's own.
+   * Returns the parent call, or null if the application makes the calls directly. Call observers
+   * see the calls that use these settings as steps of the parent call.
    *
    * @hidden
    */
@@ -130,7 +161,9 @@ public final class CallSettings {
   }
 
   /**
-   * Returns the operation that errors name: {@code own}, unless that is a step of another.
+   * Returns the operation name to report in errors. If the call is a {@linkplain Builder#stepOf
+   * step of a larger operation}, this is the name of the larger operation. Otherwise it is {@code
+   * own}.
    *
    * @hidden
    */
@@ -141,7 +174,9 @@ public final class CallSettings {
   }
 
   /**
-   * Returns the timeout that errors name, of which a step may have only a rest.
+   * Returns the timeout to report in errors. If the call is a {@linkplain Builder#stepOf step of a
+   * larger operation}, this is the full timeout of the larger operation, whereas {@link #timeout}
+   * is only the time that was left for the step.
    *
    * @hidden
    */
@@ -151,7 +186,7 @@ public final class CallSettings {
     return whole == null ? timeout : whole.timeout();
   }
 
-  /** Returns the executor for callbacks; empty for that of the connection. */
+  /** Returns the executor for callbacks, or empty if callbacks run on the connection's executor. */
   public Optional<Executor> executor() {
     return Optional.ofNullable(executor);
   }
@@ -170,7 +205,7 @@ public final class CallSettings {
         + "]";
   }
 
-  /** Builds settings. Not safe for use by many threads. */
+  /** A builder for {@link CallSettings}. Not thread-safe. */
   public static final class Builder {
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable WholeOperation whole;
@@ -186,8 +221,8 @@ public final class CallSettings {
     private Builder() {}
 
     /**
-     * Sets the timeout of a call, which covers all attempts and the backoff between them. It does
-     * not limit streams that stay open until they are closed.
+     * Sets the timeout of a call, which covers all attempts and the backoff between them. The
+     * timeout does not limit how long a stream, such as a watch, stays open.
      *
      * @param timeout from one millisecond to 365 days; 10 seconds by default
      */
@@ -206,9 +241,11 @@ public final class CallSettings {
     }
 
     /**
-     * Sets whether a write may be retried although an earlier attempt may have been applied. Set
-     * this to true only if applying the write twice has the same effect as applying it once. By
-     * default it is false, and such a write fails with an {@link OutcomeUnknownException}.
+     * Sets whether a write may be retried even if an earlier attempt may have been applied. Set
+     * this to true only if applying the write twice has the same effect as applying it once.
+     *
+     * <p>The default is false. If the client then cannot tell whether an attempt was applied, the
+     * write fails with an {@link OutcomeUnknownException}.
      */
     public Builder idempotent(boolean idempotent) {
       this.idempotent = idempotent;
@@ -216,13 +253,15 @@ public final class CallSettings {
     }
 
     /**
-     * Sets whether puts, deletes and transactions are retried like reads, and still applied at most
-     * once, also behind a proxy that retries. False by default. For these calls, {@link
-     * #idempotent} no longer matters.
+     * Sets whether the client retries puts, deletes and transactions just as it retries reads,
+     * while making sure that etcd applies each of them at most once. The guarantee also holds
+     * behind a proxy that retries requests. The default is false. For puts, deletes and
+     * transactions, this setting takes precedence over {@link #idempotent}.
      *
-     * <p>Each such write also puts a <i>slot</i>: a small key of the connection, from which a retry
-     * learns what became of earlier attempts. So the user needs the permission to read and write
-     * the slots, and a transaction has room for up to two operations less.
+     * <p>Each exactly-once write also updates a <i>slot</i> in the same transaction. A slot is a
+     * small helper key that belongs to the connection, and tells a retry whether an earlier attempt
+     * was applied. The etcd user therefore needs permission to read and write the slots, and the
+     * maximum number of operations in a transaction is reduced by up to two.
      */
     public Builder exactlyOnce(boolean exactlyOnce) {
       this.exactlyOnce = exactlyOnce;
@@ -230,13 +269,14 @@ public final class CallSettings {
     }
 
     /**
-     * Sets whether concurrent gets, puts and deletes of single keys may be sent as one transaction,
-     * which costs etcd much less than the same calls one by one. False by default, because
-     * <b>writes that are sent together share a revision</b>. Do not set it for keys that you put in
-     * order by their revisions.
+     * Sets whether concurrent single-key gets, puts and deletes may be sent as one transaction. One
+     * transaction costs etcd much less than the same calls sent separately. The default is false,
+     * because <b>writes that are sent together share a revision</b>. Do not enable batching for
+     * keys that you order by their revisions.
      *
-     * <p>Each call still has its own result or failure. It is sent at once unless calls of its kind
-     * are in flight, and waits for them for 10 milliseconds at most.
+     * <p>Each call still has its own result or failure. A call is sent immediately unless other
+     * calls of the same kind are in flight. In that case, it waits at most 10 milliseconds for
+     * those calls to complete.
      */
     public Builder batching(boolean batching) {
       this.batching = batching;
@@ -244,10 +284,12 @@ public final class CallSettings {
     }
 
     /**
-     * Sets whether a call waits, within its timeout, while no endpoint is reachable. This is true
-     * by default, so that calls survive a restart of the cluster. If false, a call fails
-     * immediately when the last connection attempt to every endpoint has failed, and the exception
-     * has the reasons. It still waits for connection attempts in progress.
+     * Sets whether a call waits for a connection, up to its timeout, if no endpoint is reachable.
+     * The default is true, so that calls survive a restart of the cluster.
+     *
+     * <p>If the setting is false, a call fails immediately if the latest connection attempt has
+     * failed for every endpoint. The exception says why the connection attempts failed. A call
+     * still waits for connection attempts that are in progress.
      */
     public Builder waitForReady(boolean waitForReady) {
       this.waitForReady = waitForReady;
@@ -255,9 +297,10 @@ public final class CallSettings {
     }
 
     /**
-     * Marks calls as background work for observers, which keep them out of traces and count them
-     * apart from the calls of the application. It is for work that no request waits for, such as
-     * polling. The calls are sent and retried like any others. Off by default.
+     * Sets whether calls are reported to call observers as background work. Observers keep
+     * background calls out of traces, and count them separately from the application's other calls.
+     * Use this setting for work that no request is waiting for, such as polling. It does not change
+     * how calls are sent or retried. The default is false.
      */
     public Builder background(boolean background) {
       this.background = background;
@@ -265,10 +308,10 @@ public final class CallSettings {
     }
 
     /**
-     * Sets the executor on which futures complete and the listeners of watches and leases are
-     * called.
+     * Sets the executor on which futures complete, and on which watch listeners and lease listeners
+     * run.
      *
-     * @param executor null, the default, for the executor of the connection
+     * @param executor the executor, or null to use the connection's executor, which is the default
      */
     public Builder executor(@Nullable Executor executor) {
       this.executor = executor;
@@ -300,9 +343,12 @@ public final class CallSettings {
     }
 
     /**
-     * Makes calls the steps of an operation that has the present timeout, and gives them the time
-     * that is left. Their errors name the outermost operation and its timeout, until {@link
-     * #timeout} sets another.
+     * Marks calls as steps of a larger operation, and sets their timeout to the time that is left.
+     * The builder's current timeout is taken as the timeout of the whole operation.
+     *
+     * <p>If a step fails, the error reports the name and the timeout of the whole operation,
+     * because those are what the application knows. If operations are nested, the error reports the
+     * outermost operation. Calling {@link #timeout} afterwards removes the mark.
      *
      * @hidden
      */

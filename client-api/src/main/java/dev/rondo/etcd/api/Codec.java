@@ -4,8 +4,8 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Converts values of one type to bytes and back. Implementations must be safe for use by many
- * threads.
+ * Converts values of one type to bytes and back, so that you can store your own objects in etcd.
+ * Implementations must be thread-safe.
  *
  * <pre>{@code
  * Codec<Duration> duration =
@@ -14,8 +14,12 @@ import java.util.function.Function;
  * Duration read = kv.get("timeout").orElseThrow().value(duration);
  * }</pre>
  *
- * <p>Values are decoded on access. Codecs therefore work with the results of reads and
- * transactions, with watch events and with caches.
+ * <p>Results hold the raw bytes, and a value is decoded only when you call a method such as {@link
+ * KeyValue#value(Codec)}. You can therefore use the same codec for reads, transaction results,
+ * watch events and caches.
+ *
+ * <p>Use {@link #ofBytes} to adapt a library such as Jackson or protobuf. {@link #utf8()} and
+ * {@link #int64()} are built in.
  *
  * @param <T> the type of the values
  */
@@ -31,11 +35,11 @@ public interface Codec<T> {
   T decode(Bytes bytes);
 
   /**
-   * Returns a codec that calls two functions. Both must be safe for use by many threads, and must
-   * not return null.
+   * Returns a codec that delegates to the two given functions. Both functions must be thread-safe,
+   * and must not return null.
    *
-   * @param decode may throw any exception for bytes that are not valid; {@link
-   *     KeyValue#value(Codec)} then throws a {@link DecodingException}
+   * @param decode may throw any exception if the bytes are invalid. {@link KeyValue#value(Codec)}
+   *     then throws a {@link DecodingException}.
    */
   static <T> Codec<T> of(Function<? super T, Bytes> encode, Function<Bytes, ? extends T> decode) {
     return new StandardCodec<>(
@@ -43,13 +47,19 @@ public interface Codec<T> {
   }
 
   /**
-   * Returns a codec that calls two functions on byte arrays, which may throw checked exceptions.
-   * Otherwise it is like {@link #of}. The methods of most libraries fit as they are, such as {@code
-   * mapper::writeValueAsBytes} and {@code mapper.readerFor(Order.class)::readValue} of Jackson, or
-   * {@code Order::toByteArray} and {@code Order::parseFrom} of protobuf.
+   * Returns a codec that delegates to two functions that work on byte arrays and may throw checked
+   * exceptions. Both functions must be thread-safe, and must not return null. You can pass the
+   * methods of most serialization libraries directly:
    *
-   * <p>A checked exception becomes the cause of an {@link IllegalArgumentException}. In a {@link
-   * DecodingException}, it is {@link DecodingException#thrown}.
+   * <ul>
+   *   <li>Jackson: {@code mapper::writeValueAsBytes} and {@code
+   *       mapper.readerFor(Order.class)::readValue}
+   *   <li>protobuf: {@code Order::toByteArray} and {@code Order::parseFrom}
+   * </ul>
+   *
+   * <p>If a function throws a checked exception, the codec wraps it in an {@link
+   * IllegalArgumentException}. If the failure is reported as a {@link DecodingException}, {@link
+   * DecodingException#thrown} returns the original checked exception.
    */
   static <T> Codec<T> ofBytes(Encoder<? super T> encoder, Decoder<? extends T> decoder) {
     Objects.requireNonNull(encoder, "encoder");
@@ -59,28 +69,29 @@ public interface Codec<T> {
         bytes -> CodecFailure.unchecked(() -> decoder.decode(bytes.toByteArray()), "decoded"));
   }
 
-  /** One half of {@link #ofBytes}. */
+  /** A function that converts a value to a byte array, for use with {@link #ofBytes}. */
   @FunctionalInterface
   interface Encoder<T> {
     /** Encodes a value. */
     byte[] encode(T value) throws Exception;
   }
 
-  /** The other half of {@link #ofBytes}. */
+  /** A function that converts a byte array to a value, for use with {@link #ofBytes}. */
   @FunctionalInterface
   interface Decoder<T> {
     /** Decodes a value, or throws any exception if the bytes are not a valid encoding. */
     T decode(byte[] bytes) throws Exception;
   }
 
-  /** Returns the codec for text in UTF-8. */
+  /** Returns a codec that stores strings as UTF-8. */
   static Codec<String> utf8() {
     return StandardCodec.UTF8;
   }
 
   /**
-   * Returns the codec for 64-bit integers as decimal digits, which other tools can read and write.
-   * It ignores a byte order mark of UTF-8, and white space and line ends around the number.
+   * Returns a codec that stores 64-bit integers as decimal text, so that other tools can read and
+   * write them. When it decodes, the codec ignores a leading UTF-8 byte order mark, and any white
+   * space or line breaks around the number.
    */
   static Codec<Long> int64() {
     return StandardCodec.INT64;

@@ -2,7 +2,10 @@ package dev.rondo.etcd.api;
 
 import java.util.concurrent.Callable;
 
-/** Carries a checked exception through the methods of a {@link Codec}. */
+/**
+ * An unchecked wrapper for a checked exception that a function given to {@link Codec#ofBytes} has
+ * thrown. The wrapper is needed because the methods of {@link Codec} declare no checked exceptions.
+ */
 final class CodecFailure extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
@@ -12,7 +15,11 @@ final class CodecFailure extends IllegalArgumentException {
         thrown);
   }
 
-  /** Runs a step of a codec. The action is "encoded" or "decoded". */
+  /**
+   * Runs an encoder or a decoder, and wraps any checked exception that it throws.
+   *
+   * @param action "encoded" or "decoded", for use in the exception's message
+   */
   static <T> T unchecked(Callable<T> step, String action) {
     try {
       return step.call();
@@ -23,7 +30,10 @@ final class CodecFailure extends IllegalArgumentException {
     }
   }
 
-  /** Returns what the application's function has thrown. */
+  /**
+   * Unwraps a {@code CodecFailure} to get the exception that the application's function threw.
+   * Returns any other exception unchanged.
+   */
   static Exception original(Exception thrown) {
     return thrown instanceof CodecFailure && thrown.getCause() instanceof Exception cause
         ? cause

@@ -7,11 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a {@link Codec} cannot decode a key or value. The code is {@link Code#UNDECODABLE}.
+ * Thrown when a {@link Codec} cannot decode a key or a value. The code is {@link Code#UNDECODABLE}.
  *
- * <p>The message names the {@link #key}, escaped and cut to 200 bytes, but never the bytes that
- * were to be decoded. Exceptions of codecs often quote the input, so the codec's exception is not
- * the {@linkplain #getCause cause}, which would be logged. It is available from {@link #thrown}.
+ * <p>The message includes the {@link #key} if it is known, escaped and truncated to 200 bytes. The
+ * message never includes the value, which may be a secret. A codec's own exception often quotes its
+ * input, so that exception is not attached as the {@linkplain #getCause cause}, where it would
+ * appear in logs. Call {@link #thrown} to get it.
  */
 public final class DecodingException extends EtcdException {
   private static final long serialVersionUID = 1L;
@@ -33,22 +34,25 @@ public final class DecodingException extends EtcdException {
   }
 
   /**
-   * Decodes {@code bytes}.
+   * Decodes {@code bytes}. Throws a {@code DecodingException} if the codec throws an exception or
+   * returns null.
    *
-   * @param kv the key whose value the bytes are; null if unknown
+   * @param kv the entry that has {@code bytes} as its value, or null if the key is unknown
    */
   static <T> T decode(Codec<T> codec, Bytes bytes, @Nullable KeyValue kv) {
     try {
       return Objects.requireNonNull(codec.decode(bytes), RETURNED_NULL);
-    } catch (Exception e) { // codecs in Kotlin throw checked exceptions
+    } catch (Exception e) { // a Kotlin codec can throw undeclared checked exceptions
       throw new DecodingException(
           kv == null ? bytes.size() + " bytes" : describe(kv), kv, CodecFailure.original(e));
     }
   }
 
   /**
-   * Decodes a value for a typed view, in which any failure must cost that value only. A value whose
-   * key is not UTF-8 counts as undecodable, because the view has no name for it.
+   * Decodes a value for a typed view such as {@code TypedKv}. One bad value must not affect the
+   * view's other values, so even an {@link Error} from the codec becomes a {@code
+   * DecodingException}. An entry whose key is not valid UTF-8 also counts as undecodable, because a
+   * typed view represents keys as strings.
    *
    * @hidden
    */
@@ -60,12 +64,16 @@ public final class DecodingException extends EtcdException {
     }
     try {
       return decode(codec, kv.value(), kv);
-    } catch (Error e) { // such as a stack overflow at nested JSON
+    } catch (Error e) { // such as a stack overflow caused by deeply nested JSON
       throw new DecodingException(describe(kv), kv, new IllegalArgumentException(e));
     }
   }
 
-  /** Names the class of an exception, and that of its cause: wrappers alone say little. */
+  /**
+   * Describes why decoding failed, without the message of the codec's exception, which may quote
+   * the value. The description includes the class of the exception and the class of its cause,
+   * because the class of a wrapper exception alone says little.
+   */
   private static String reason(Exception thrown) {
     String message = String.valueOf(thrown.getMessage());
     if (RETURNED_NULL.equals(message) || KEY_IS_NO_TEXT.equals(message)) {
@@ -87,19 +95,25 @@ public final class DecodingException extends EtcdException {
   }
 
   /**
-   * Returns the key whose value could not be decoded; empty if the bytes were not decoded as the
-   * value of a key.
+   * Returns the key whose value could not be decoded. Returns empty if the key is unknown, for
+   * example because the bytes were decoded with {@link Bytes#as}.
    */
   public Optional<Bytes> key() {
     return Optional.ofNullable(kv).map(KeyValue::key);
   }
 
-  /** Returns the mod revision of that key; {@link Revision#NONE} if there is no key. */
+  /**
+   * Returns the revision at which the {@link #key} was last changed, or {@link Revision#NONE} if
+   * the key is unknown.
+   */
   public Revision modRevision() {
     return kv == null ? Revision.NONE : kv.modRevision();
   }
 
-  /** Returns the exception of the codec. Its message may quote the value. */
+  /**
+   * Returns the exception that the codec threw. Be careful when you log it, because its message may
+   * quote the value.
+   */
   public Exception thrown() {
     return thrown;
   }

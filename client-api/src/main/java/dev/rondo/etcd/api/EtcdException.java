@@ -7,13 +7,40 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a call fails. {@link #code} is the reason; {@link #outcome} is whether a write may
- * have been applied nevertheless.
+ * Thrown when a call to etcd fails. {@link #code} tells why the call failed, and {@link #outcome}
+ * tells whether a write may have been applied despite the failure. If the write may have been
+ * applied, the exception is an {@link OutcomeUnknownException}.
  *
- * <p>The message is one line with the operation, the {@link #reason}, the endpoint and the number
- * of attempts. It never contains a value or a credential, and a key only where that is the reason:
- * a missing permission, the holder of a lock, or a value that cannot be decoded. Failures of
- * earlier attempts are attached as suppressed exceptions.
+ * <pre>{@code
+ * try {
+ *   kv.put("orders/17", "paid");
+ * } catch (OutcomeUnknownException e) {
+ *   System.out.println("the write may have been applied: " + e.getMessage());
+ * } catch (EtcdException e) { // the write was not applied
+ *   switch (e.code().category()) {
+ *     case RETRY_LATER -> System.out.println("etcd is unavailable, try again later");
+ *     case ACCESS_DENIED -> System.out.println("check the credentials and permissions");
+ *     default -> throw e;
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>The message is one line that consists of the operation, the {@link #reason}, the endpoint and
+ * the number of attempts. If the call made several attempts, the earlier failures are attached as
+ * suppressed exceptions.
+ *
+ * <p>The message never contains a value or a credential. It contains a key only if the key explains
+ * the failure:
+ *
+ * <ul>
+ *   <li>The user lacks a permission for the key.
+ *   <li>The key identifies the holder of a lock.
+ *   <li>The key's value cannot be decoded.
+ *   <li>The key's name cannot be decoded, because {@code KvClient.children} found that it is not
+ *       valid UTF-8.
+ * </ul>
+ *
+ * <p>To simulate a failure in your own unit tests, create an exception with {@link #forTest(Code)}.
  */
 public class EtcdException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -26,8 +53,8 @@ public class EtcdException extends RuntimeException {
   private final int attempts;
 
   /**
-   * Creates an exception for your own unit tests, for example to be thrown by a mock. It stands for
-   * a call that has failed with {@code code} and has not changed anything.
+   * Creates an exception for your own unit tests, for example for a mock to throw. The exception
+   * represents a call that has failed with {@code code} and has not changed anything.
    *
    * <pre>{@code
    * EtcdException failure = EtcdException.forTest(Code.NO_LEADER);
@@ -51,13 +78,13 @@ public class EtcdException extends RuntimeException {
   }
 
   /**
-   * Returns the exception for a failed call. This is an {@link OutcomeUnknownException} if the
-   * write may have been applied.
+   * Creates the exception for a failed call. The result is an {@link OutcomeUnknownException} if
+   * the write may have been applied.
    *
-   * @param code the reason
+   * @param code the error code
    * @param outcome whether the write may have been applied
    * @param call the operation, its last endpoint and the number of attempts
-   * @param detail one sentence about what happened
+   * @param detail a description of what happened, which becomes the {@link #reason}
    * @param cause the underlying exception, if any
    * @hidden
    */
@@ -71,9 +98,11 @@ public class EtcdException extends RuntimeException {
   }
 
   /**
-   * Returns the exception for an operation that failed outside of a call. The endpoint and the
-   * number of attempts are those of {@code cause}, if it is the failure of a call. A {@link
-   * MisconfigurationException} stays one.
+   * Creates the exception for a failure that has no endpoint or attempts of its own, such as the
+   * failure of an operation that consists of several calls. If {@code cause} is an {@code
+   * EtcdException}, the endpoint and the number of attempts are copied from it. If {@code cause} is
+   * a {@link MisconfigurationException} and nothing was applied, the result is also a {@code
+   * MisconfigurationException}.
    *
    * @hidden
    */
@@ -90,7 +119,7 @@ public class EtcdException extends RuntimeException {
         : of(code, outcome, call, detail, cause);
   }
 
-  /** Creates an exception for a subclass; {@code detail} becomes its {@link #reason}. */
+  /** The constructor for subclasses. {@code detail} becomes the exception's {@link #reason}. */
   protected EtcdException(
       Code code, WriteOutcome outcome, Call call, String detail, @Nullable Throwable cause) {
     super(call.operation + ": " + detail + call.where(), cause);
@@ -102,7 +131,7 @@ public class EtcdException extends RuntimeException {
     this.attempts = call.attempts;
   }
 
-  /** Returns why the call failed. */
+  /** Returns the error code, which tells why the call failed. */
   public Code code() {
     return code;
   }
@@ -115,42 +144,48 @@ public class EtcdException extends RuntimeException {
     return outcome;
   }
 
-  /** Returns the operation, such as {@code put}. */
+  /** Returns the name of the operation that failed, such as {@code put}. */
   public String operation() {
     return operation;
   }
 
   /**
-   * Returns what happened, and what helps if that is known: the message without the operation, the
-   * endpoint and the attempts. The text is for people, and may change.
+   * Returns a description of what happened, including advice if the client has any. This is the
+   * exception's message without the operation, the endpoint and the number of attempts. The text is
+   * meant for people and may change between releases, so use {@link #code} to handle errors in
+   * code.
    */
   public String reason() {
     return reason;
   }
 
-  /** Returns the endpoint of the last attempt, or empty if it reached none. */
+  /**
+   * Returns the endpoint of the last attempt, or empty if that attempt did not reach an endpoint.
+   */
   public Optional<String> endpoint() {
     return Optional.ofNullable(endpoint);
   }
 
   /**
-   * Returns the number of attempts, including those that reached no endpoint; 0 if the call failed
-   * before the first one.
+   * Returns the number of attempts, including attempts that did not reach an endpoint. Returns 0 if
+   * the call failed before its first attempt.
    */
   public int attempts() {
     return attempts;
   }
 
   /**
-   * Identifies a failed call.
+   * The details of a failed call that an {@link EtcdException} reports in addition to the reason.
    *
-   * @param operation the operation, such as {@code put}
-   * @param endpoint the endpoint of the last attempt, or null if it reached none
+   * @param operation the name of the operation, such as {@code put}
+   * @param endpoint the endpoint of the last attempt, or null if that attempt did not reach an
+   *     endpoint
    * @param attempts the number of attempts
    */
   public record Call(String operation, @Nullable String endpoint, int attempts) {
     /**
-     * Returns the call of {@code failure} under the name of another operation.
+     * Returns a {@code Call} that has the given operation name, and the endpoint and the number of
+     * attempts of {@code failure}.
      *
      * @hidden
      */

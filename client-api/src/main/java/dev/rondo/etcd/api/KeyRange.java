@@ -6,21 +6,38 @@ import dev.rondo.etcd.api.internal.KeyText;
 import java.util.Arrays;
 
 /**
- * The keys that a request applies to: a single key, all keys with a prefix, an interval, or all
- * keys from a given one on.
+ * The keys that a request applies to: a single key, all keys under a prefix, an interval of keys,
+ * or all keys from a given key onwards. Immutable and thread-safe.
  *
- * <p>The components have the form of etcd's {@code RangeRequest}. An empty {@code end} selects the
- * single key {@code start}. An {@code end} of one zero byte selects {@code start} and all keys
- * after it. Any other {@code end} is the first key after the range.
+ * <pre>{@code
+ * KeyRange oneOrder = KeyRange.key("orders/17");
+ * KeyRange allOrders = KeyRange.prefix("orders/");
+ * KeyRange aToL = KeyRange.interval("users/a", "users/m"); // the end is exclusive
+ * long orderCount = kv.count(allOrders);
+ * }</pre>
+ *
+ * <p>Prefer the factory methods to the constructor. The record's components use the same encoding
+ * as etcd's {@code RangeRequest}:
+ *
+ * <ul>
+ *   <li>An empty {@code end} selects the single key {@code start}.
+ *   <li>An {@code end} that consists of one zero byte selects {@code start} and all keys after it.
+ *   <li>Any other {@code end} is the exclusive upper bound of the range.
+ * </ul>
  *
  * @param start the first key of the range; never empty
- * @param end the end in etcd's form
+ * @param end the end of the range, in etcd's encoding
  */
 public record KeyRange(Bytes start, Bytes end) {
   private static final Bytes ZERO = Bytes.of((byte) 0);
   private static final KeyRange ALL = new KeyRange(ZERO, ZERO);
 
-  /** Checks that {@code start} is not empty and that {@code end} comes after it. */
+  /**
+   * Creates a range from etcd's encoding.
+   *
+   * @throws IllegalArgumentException if {@code start} is empty, or if {@code end} is an upper bound
+   *     that does not come after {@code start}
+   */
   public KeyRange {
     requireNonNull(start, "start");
     requireNonNull(end, "end");
@@ -39,45 +56,58 @@ public record KeyRange(Bytes start, Bytes end) {
     }
   }
 
-  /** Returns the range of a single key. */
+  /** Returns a range that contains only {@code key}, which must not be empty. */
   public static KeyRange key(Bytes key) {
     requireNonNull(key, "key");
     return new KeyRange(key, Bytes.EMPTY);
   }
 
-  /** Returns the range of a single key, encoded in UTF-8. */
+  /**
+   * Returns a range that contains only {@code key}. The key is encoded in UTF-8, and must not be
+   * empty.
+   */
   public static KeyRange key(String key) {
     return key(Bytes.utf8(requireNonNull(key, "key")));
   }
 
-  /** Returns the range of all keys that begin with {@code prefix}; all keys if it is empty. */
+  /**
+   * Returns the range of all keys that begin with {@code prefix}. An empty prefix selects all keys.
+   */
   public static KeyRange prefix(Bytes prefix) {
     requireNonNull(prefix, "prefix");
     return prefix.isEmpty() ? ALL : new KeyRange(prefix, endOfPrefix(prefix));
   }
 
   /**
-   * Returns the range of all keys that begin with {@code prefix}, encoded in UTF-8; all keys if it
-   * is empty.
+   * Returns the range of all keys that begin with {@code prefix}, which is encoded in UTF-8. An
+   * empty prefix selects all keys.
    */
   public static KeyRange prefix(String prefix) {
     return prefix(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
-  /** Returns the range of keys from {@code start}, inclusive, to {@code end}, exclusive. */
+  /**
+   * Returns the range of keys from {@code start}, inclusive, to {@code end}, exclusive.
+   *
+   * @throws IllegalArgumentException if a bound is empty, or {@code end} does not come after {@code
+   *     start}
+   */
   public static KeyRange interval(Bytes start, Bytes end) {
     requireNonNull(start, "start");
     requireNonNull(end, "end");
     if (end.isEmpty()) {
       throw new IllegalArgumentException("the end of an interval must not be empty");
     }
-    requireAfter(start, end); // not only in the constructor, to which one zero byte means "no end"
+    requireAfter(start, end); // the constructor would accept one zero byte as "no upper bound"
     return new KeyRange(start, end);
   }
 
   /**
-   * Returns the range of keys from {@code start}, inclusive, to {@code end}, exclusive, both
-   * encoded in UTF-8.
+   * Returns the range of keys from {@code start}, inclusive, to {@code end}, exclusive. Both bounds
+   * are encoded in UTF-8.
+   *
+   * @throws IllegalArgumentException if a bound is empty, or {@code end} does not come after {@code
+   *     start}
    */
   public static KeyRange interval(String start, String end) {
     return interval(
@@ -99,7 +129,10 @@ public record KeyRange(Bytes start, Bytes end) {
     return ALL;
   }
 
-  /** Returns whether this range was made for a single key, which need not exist. */
+  /**
+   * Returns whether this range selects a single key, as a range from {@link #key(Bytes)} does. The
+   * result does not depend on which keys exist in etcd.
+   */
   public boolean isSingleKey() {
     return end.isEmpty();
   }
@@ -137,7 +170,11 @@ public record KeyRange(Bytes start, Bytes end) {
         : "start=" + first + ", end=" + KeyText.of(end);
   }
 
-  /** Increments the last byte that is not 0xff and drops the bytes after it. */
+  /**
+   * Returns the exclusive upper bound for all keys that begin with {@code prefix}. To get the
+   * bound, this method increments the last byte that is not 0xff, and drops the bytes after it. If
+   * all bytes are 0xff, the range has no upper bound.
+   */
   private static Bytes endOfPrefix(Bytes prefix) {
     byte[] bytes = prefix.toByteArray();
     for (int i = bytes.length - 1; i >= 0; i--) {

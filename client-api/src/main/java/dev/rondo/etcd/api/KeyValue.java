@@ -5,13 +5,22 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.api.internal.KeyText;
 
 /**
- * A key and its value at some revision.
+ * A key with its value and metadata, as etcd stored them at a particular revision. Reads, watch
+ * events and caches return keys in this form. Immutable and thread-safe.
+ *
+ * <pre>{@code
+ * KeyValue found = kv.get("orders/17").orElseThrow();
+ * String state = found.value().utf8();
+ * Revision lastChange = found.modRevision();
+ * }</pre>
  *
  * @param key the key
- * @param value the value; empty if the request was for keys only
- * @param createRevision the revision at which the key was last created
+ * @param value the value; empty if the request asked for keys only
+ * @param createRevision the revision at which the key was created. If the key was deleted and
+ *     created again, this is the most recent creation.
  * @param modRevision the revision at which the key was last changed
- * @param version how often the key was written since its creation, counted from 1
+ * @param version the number of times that the key has been written since it was created; 1 for a
+ *     new key
  * @param lease the lease that the key is attached to, or {@link LeaseId#NONE}
  */
 public record KeyValue(
@@ -22,9 +31,10 @@ public record KeyValue(
     long version,
     LeaseId lease) {
   /**
-   * Decodes the value.
+   * Decodes the value with {@code codec}.
    *
-   * @throws DecodingException if {@code codec} fails; the exception has the key and its revision
+   * @throws DecodingException if {@code codec} throws an exception or returns null. The exception
+   *     includes the key and its {@link #modRevision}.
    */
   public <T> T value(Codec<T> codec) {
     requireNonNull(codec, "codec");
@@ -32,8 +42,9 @@ public record KeyValue(
   }
 
   /**
-   * Returns all components, with the key as text and only the size of the value, which may be a
-   * secret. {@code value().utf8()} returns the value as text.
+   * Returns a description of all components. It shows the key as text, but only the size of the
+   * value, because the value may be a secret. To get the value as text, call {@code
+   * value().utf8()}.
    */
   @Override
   public String toString() {

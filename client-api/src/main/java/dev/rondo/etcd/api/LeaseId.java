@@ -1,11 +1,11 @@
 package dev.rondo.etcd.api;
 
 /**
- * Identifies a lease.
+ * The ID of a lease.
  *
- * <p>The ids that etcd and this client choose are positive. Choose positive ones yourself, too:
- * etcd before 3.4.20, and 3.5 before 3.5.3, forgets a lease with a negative id when a member
- * restarts, and keeps its keys.
+ * <p>The IDs that etcd and this client generate are positive. If you choose an ID yourself, make it
+ * positive too. In etcd before 3.4.20, and in 3.5 before 3.5.3, a member that restarts loses any
+ * lease with a negative ID, but keeps the keys that were attached to that lease.
  *
  * @param value any number; 0 means "no lease"
  */
@@ -13,19 +13,20 @@ public record LeaseId(long value) {
   /** No lease. */
   public static final LeaseId NONE = new LeaseId(0);
 
-  /** Returns the id with this number. */
+  /** Returns the lease ID with this number. */
   public static LeaseId of(long value) {
     return value == 0 ? NONE : new LeaseId(value);
   }
 
-  /** Returns whether this means "no lease". */
+  /** Returns whether this ID is {@link #NONE}, which means "no lease". */
   public boolean isNone() {
     return value == 0;
   }
 
   /**
-   * Returns the number in unsigned hexadecimal. etcd's tools print the same for a positive id; a
-   * negative one they print and expect as {@code Long.toString(value(), 16)}.
+   * Returns the ID in unsigned hexadecimal. For a positive ID, this is the format that etcd's tools
+   * use. For a negative ID, etcd's tools print and expect a signed number, which you get from
+   * {@code Long.toString(value(), 16)}.
    */
   @Override
   public String toString() {

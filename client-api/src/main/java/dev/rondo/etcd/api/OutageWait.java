@@ -13,27 +13,52 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends the wait for a call that cleans up, such as the revocation of a lease, after two seconds of
- * outage. Calls that are made one after another wait once, not once each. Safe for use by many
- * threads.
+ * Limits how long cleanup code waits for a call during an etcd outage. Use it when your application
+ * shuts down, for example to delete a key or revoke a lease without waiting for the call's full
+ * timeout. Thread-safe.
+ *
+ * <pre>{@code
+ * ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+ * try {
+ *   OutageWait outageWait =
+ *       new OutageWait(() -> connection.outageReason().isPresent(), scheduler);
+ *   outageWait.start(kv.async().delete("workers/7")).join();
+ * } finally {
+ *   scheduler.shutdown();
+ * }
+ * }</pre>
+ *
+ * <p>A wait ends when its call completes, or after two seconds of uninterrupted outage. If the wait
+ * for one call has ended early and that call is still running, further waits end as soon as they
+ * detect the outage. So if you use one {@code OutageWait} for several calls in a row, they wait two
+ * seconds in total, not two seconds each.
  */
 public final class OutageWait {
   private static final Duration INTERVAL = Duration.ofMillis(100);
 
-  /** Two seconds, which is enough for several attempts to connect. */
+  /**
+   * Limits how many consecutive checks may find an outage before the wait ends. At one check per
+   * {@link #INTERVAL}, this is two seconds, which is enough for several connection attempts.
+   */
   private static final int MAX_FAILED_CHECKS = 20;
 
   private final BooleanSupplier isOutage;
   private final BiConsumer<Duration, Runnable> timers;
 
-  /** The last call whose wait was ended. */
+  /**
+   * The most recent call whose wait was ended early. While this call is still running, other waits
+   * end as soon as they detect the outage.
+   */
   private volatile Future<?> overdue = CompletableFuture.completedFuture(null);
 
   /**
-   * Creates an object for calls that share their wait.
+   * Creates an {@code OutageWait}. All calls that you pass to {@link #start} share its two-second
+   * limit.
    *
-   * @param isOutage is asked ten times a second for each wait
-   * @param scheduler asks it; once that is shut down, waits end only with their calls
+   * @param isOutage returns whether there is an outage. It is polled ten times per second for each
+   *     wait.
+   * @param scheduler runs {@code isOutage}. Once the scheduler has been shut down, a wait ends only
+   *     when its call completes.
    */
   public OutageWait(BooleanSupplier isOutage, ScheduledExecutorService scheduler) {
     this((delay, check) -> schedule(scheduler, delay, check), isOutage);
@@ -47,7 +72,8 @@ public final class OutageWait {
   }
 
   /**
-   * Returns an object whose checks run on the timers of a connection.
+   * Creates an {@code OutageWait} that schedules its checks with {@code timers} instead of an
+   * executor, so that they can run on a connection's own scheduler.
    *
    * @hidden
    */
@@ -59,8 +85,9 @@ public final class OutageWait {
   }
 
   /**
-   * Returns a future that completes as {@code call} does, or earlier and with null during an
-   * outage. The call continues then.
+   * Starts waiting for {@code call}. The returned future normally completes with the call's result
+   * or failure. If an outage ends the wait early, the future completes with null, and the call
+   * continues in the background.
    */
   public CompletableFuture<?> start(CompletableFuture<?> call) {
     requireNonNull(call, "call");
@@ -86,7 +113,7 @@ public final class OutageWait {
     try {
       var unused = scheduler.schedule(check, delay.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // The wait ends with the call.
+      // The scheduler has been shut down, so the wait ends only when the call completes.
     }
   }
 

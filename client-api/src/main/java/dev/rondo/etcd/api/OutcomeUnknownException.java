@@ -3,24 +3,47 @@ package dev.rondo.etcd.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a write was sent, but the client cannot know whether it was or will be applied: the
- * connection broke, a timeout expired on the server or the client, or etcd sent an error that it
- * also sends for applied writes, such as {@link Code#NO_SPACE}.
+ * Thrown when a write was sent, but the client cannot tell whether etcd has applied it or will
+ * still apply it. This happens if the connection breaks, if a timeout expires on the server or in
+ * the client, or if etcd returns an error that it can also return after applying a write, such as
+ * {@link Code#NO_SPACE}.
  *
- * <p>To find out, read the key. To retry safely, use a transaction that compares the key's
- * revision. If applying a write twice has the same effect as applying it once, set {@link
- * CallSettings.Builder#idempotent(boolean)}, and the client retries it after transient errors. With
- * {@link CallSettings.Builder#exactlyOnce}, the client finds out by itself.
+ * <p>To see whether the write has been applied, read the key. Keep in mind that the write
+ * {@linkplain #mayStillBeApplied may still be applied} after your read:
+ *
+ * <pre>{@code
+ * try {
+ *   kv.put("orders/17", "paid");
+ * } catch (OutcomeUnknownException e) {
+ *   if (kv.get("orders/17").filter(it -> it.value().utf8().equals("paid")).isEmpty()) {
+ *     throw e; // the write is not visible yet, but etcd may still apply it
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>There are three ways to retry a write safely:
+ *
+ * <ul>
+ *   <li>Enable {@link CallSettings.Builder#exactlyOnce}. The client then finds out by itself
+ *       whether an attempt was applied, and retries only if it was not.
+ *   <li>If applying the write twice has the same effect as applying it once, enable {@link
+ *       CallSettings.Builder#idempotent(boolean)}. The client then retries the write after
+ *       transient errors.
+ *   <li>Retry the write yourself, in a transaction that compares the key's revision.
+ * </ul>
  */
 public class OutcomeUnknownException extends EtcdException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates an exception; see {@link EtcdException}. */
+  /** Creates an exception. {@code detail} becomes the exception's {@link #reason}. */
   public OutcomeUnknownException(Code code, Call call, String detail, @Nullable Throwable cause) {
     super(code, WriteOutcome.UNKNOWN, call, detail, cause);
   }
 
-  /** Returns whether a late attempt may yet be applied. If not, a read shows the final outcome. */
+  /**
+   * Returns whether etcd may still apply a delayed attempt of this write in the future. If this
+   * method returns false, reading the key shows the final outcome.
+   */
   public boolean mayStillBeApplied() {
     return code() != Code.SLOT_LOST && code() != Code.RESULT_LOST;
   }

@@ -1,18 +1,21 @@
 package dev.rondo.etcd.api;
 
 /**
- * The header of a response: which member sent it, and the state of the store at that time.
+ * The header of an etcd response. It tells which member sent the response, and what the state of
+ * the store was at that time.
  *
- * @param clusterId the cluster, an unsigned number
+ * @param clusterId the cluster ID, an unsigned number
  * @param memberId the member that responded
  * @param revision the revision of the store, or {@link Revision#NONE}
- * @param raftTerm the Raft term; it increases with each election
+ * @param raftTerm the Raft term, which increases with each etcd election
  */
 public record ResponseHeader(long clusterId, MemberId memberId, Revision revision, long raftTerm) {
-  /** Stands for a response that no server has sent. All its numbers are zero. */
+  /**
+   * A placeholder header for a result that did not come from a server. All its numbers are zero.
+   */
   public static final ResponseHeader NONE = new ResponseHeader(0, MemberId.of(0), Revision.NONE, 0);
 
-  /** Returns all components, with the ids in hexadecimal, as etcd logs them. */
+  /** Returns a description of all components. The IDs are in hexadecimal, as in etcd's log. */
   @Override
   public String toString() {
     return "ResponseHeader[clusterId=%x, memberId=%s, revision=%s, raftTerm=%s]"

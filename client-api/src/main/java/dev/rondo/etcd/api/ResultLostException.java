@@ -3,12 +3,16 @@ package dev.rondo.etcd.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when an exactly-once write <b>was applied</b>, but its response was lost and cannot be
- * made again: for example, because the previous values were compacted. Do not repeat the write.
- * {@link #succeeded} says whether its comparisons held: if not, a {@code compareAndSet} or {@code
- * putIfAbsent} has changed nothing.
+ * Thrown when an {@linkplain CallSettings.Builder#exactlyOnce exactly-once write} <b>was
+ * applied</b>, but its response was lost and the client cannot reconstruct it. This happens, for
+ * example, if the previous values that the response would contain have been compacted. Do not
+ * repeat the write.
  *
- * <p>To code that does not know this class, it is a write that may have been applied.
+ * <p>{@link #succeeded} tells whether the write's comparisons held. If they did not, a {@code
+ * compareAndSet} or {@code putIfAbsent} has changed nothing.
+ *
+ * <p>This class extends {@link OutcomeUnknownException}, so code that does not handle it separately
+ * treats the write as one that may have been applied.
  */
 public final class ResultLostException extends OutcomeUnknownException {
   private static final long serialVersionUID = 1L;
@@ -19,7 +23,7 @@ public final class ResultLostException extends OutcomeUnknownException {
   /**
    * Creates an exception.
    *
-   * @param why why the result cannot be made again
+   * @param why the reason why the client cannot reconstruct the result
    */
   public ResultLostException(
       String operation,
@@ -49,7 +53,10 @@ public final class ResultLostException extends OutcomeUnknownException {
     return Revision.of(revision);
   }
 
-  /** Returns which branch was applied: true if all comparisons held, or there were none. */
+  /**
+   * Returns true if all comparisons of the write held, or if it had none. Returns false if a
+   * comparison failed, in which case etcd executed the {@code orElse} branch.
+   */
   public boolean succeeded() {
     return succeeded;
   }

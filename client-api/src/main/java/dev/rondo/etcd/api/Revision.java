@@ -3,9 +3,11 @@ package dev.rondo.etcd.api;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A revision of the store. Each request that changes keys increases it by one.
+ * A revision of the etcd store. The revision is a cluster-wide counter that etcd increments by one
+ * for each write or transaction that changes keys.
  *
- * @param value at least 0; 0 means "none", such as the revisions of a key that does not exist
+ * @param value at least 0. The value 0 means "no revision", and is used, for example, for the
+ *     create and mod revisions of a key that does not exist.
  */
 public record Revision(long value) implements Comparable<Revision> {
   /** No revision. */

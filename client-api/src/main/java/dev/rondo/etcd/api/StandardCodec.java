@@ -3,7 +3,9 @@ package dev.rondo.etcd.api;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** A codec that consists of two functions, as the built-in ones do. */
+/**
+ * A codec that delegates to two functions. It implements {@link Codec#of} and the built-in codecs.
+ */
 record StandardCodec<T>(Function<? super T, Bytes> encoder, Function<Bytes, ? extends T> decoder)
     implements Codec<T> {
   static final Codec<String> UTF8 = new StandardCodec<>(Bytes::utf8, Bytes::utf8);

@@ -1,11 +1,11 @@
 package dev.rondo.etcd.api;
 
-/** The registration of a listener. Close it to remove the listener. */
+/** A handle for a registered listener. Close the subscription to remove the listener. */
 public interface Subscription extends AutoCloseable {
   /**
-   * Removes the listener. Never blocks, and may be called from the listener. The listener is not
-   * called again, but a call that is already running on another thread may continue. Closing a
-   * subscription twice has no effect.
+   * Removes the listener. This method never blocks, and may be called from within the listener. The
+   * listener is not invoked again, but an invocation that is already running on another thread may
+   * continue. Closing a subscription a second time has no effect.
    */
   @Override
   void close();

@@ -1,12 +1,15 @@
 package dev.rondo.etcd.api;
 
-/** Whether a write may have been applied although its call failed. */
+/**
+ * Tells whether etcd may have applied a write even though the call failed. See {@link
+ * EtcdException#outcome}.
+ */
 public enum WriteOutcome {
   /**
-   * The write was certainly not applied: the request did not reach a server, was refused or only
-   * reads.
+   * The call certainly changed nothing: the request did not reach a server, the server rejected it,
+   * or it was a read.
    */
   NOT_APPLIED,
-  /** The write may have been applied, or may still be. */
+  /** The write may have been applied, or may still be applied later. */
   UNKNOWN
 }

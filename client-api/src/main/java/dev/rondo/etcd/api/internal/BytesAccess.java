@@ -4,10 +4,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between arrays and {@code Bytes} without copying, for code that creates and reads
- * messages. Callers must never modify such an array.
+ * Converts between byte arrays and {@code Bytes} without copying, for the code that builds requests
+ * and reads responses. The array is shared with an immutable {@code Bytes} object, so callers must
+ * never modify it.
  *
- * @param <B> the class {@code Bytes}, which this package must not depend on
+ * @param <B> always {@code Bytes}. It is a type parameter because {@code Bytes} depends on this
+ *     package, so this package must not depend on {@code Bytes}.
  */
 public abstract class BytesAccess<B> {
   private static @Nullable BytesAccess<?> granted;
@@ -15,7 +17,7 @@ public abstract class BytesAccess<B> {
   /** Only {@code Bytes} extends this class. */
   protected BytesAccess() {}
 
-  /** Called once, by the static initializer of {@code Bytes}. */
+  /** Registers the only implementation. Called once, by the static initializer of {@code Bytes}. */
   public static void grant(BytesAccess<?> access) {
     if (granted != null) {
       throw new IllegalStateException(
@@ -25,12 +27,12 @@ public abstract class BytesAccess<B> {
   }
 
   /**
-   * Returns the access to the arrays.
+   * Returns the implementation that {@code Bytes} has registered.
    *
-   * @param empty {@code Bytes.EMPTY}; the reference to it runs the static initializer that grants
-   *     access
+   * @param empty any {@code Bytes} object, usually {@code Bytes.EMPTY}. Requiring an instance
+   *     ensures that the static initializer of {@code Bytes} has run and has called {@link #grant}.
    */
-  @SuppressWarnings("unchecked") // only Bytes grants access, and only to itself
+  @SuppressWarnings("unchecked") // only Bytes calls grant(), with a BytesAccess<Bytes>
   public static <B> BytesAccess<B> of(B empty) {
     Objects.requireNonNull(empty);
     return (BytesAccess<B>) Objects.requireNonNull(granted);

@@ -6,8 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method that is public only because other packages of Rondo call it. Not for applications.
- * Its comment has the tag {@code @hidden}, which keeps it out of the Javadoc.
+ * Marks a method that is public only so that Rondo's other packages can call it. Applications
+ * should not call such a method. The method's comment also has the tag {@code @hidden}, which keeps
+ * the method out of the published Javadoc.
  */
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.METHOD)

@@ -8,7 +8,10 @@ import java.nio.charset.CharsetDecoder;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Shows keys as text in one line of limited length, whatever bytes they have. */
+/**
+ * Formats keys for messages and for {@code toString} methods. A key can contain arbitrary bytes,
+ * but the result is always one line of printable text with a limited length.
+ */
 public final class KeyText {
   private static final int MAX_BYTES = 200;
   private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
@@ -17,9 +20,11 @@ public final class KeyText {
 
   /**
    * Returns {@code key} in double quotes. Quotes, backslashes, control characters and bytes that
-   * are not UTF-8 are escaped as in Go. A long key is cut, and followed by its size.
+   * are not valid UTF-8 are escaped as in a Go string literal. A key of more than 200 bytes is
+   * truncated, and followed by its full size.
    *
-   * @param <B> the class {@code Bytes}, which this package must not depend on
+   * @param <B> always {@code Bytes}. It is a type parameter because {@code Bytes} depends on this
+   *     package, so this package must not depend on {@code Bytes}.
    */
   public static <B extends Comparable<B>> String of(B key) {
     byte[] bytes = BytesAccess.of(key).unwrap(key);

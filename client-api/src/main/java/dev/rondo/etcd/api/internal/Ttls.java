@@ -5,16 +5,23 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 
-/** The times to live that etcd accepts for a lease. */
+/**
+ * Validates the TTL (time to live) of a lease, and converts it to the whole seconds that etcd
+ * expects.
+ */
 public final class Ttls {
-  /** The limit of etcd, 9e9 seconds. */
+  /** The longest TTL that etcd accepts, which is 9,000,000,000 seconds. */
   public static final Duration MAX = Duration.ofHours(2_500_000);
 
+  /** The shortest TTL. It is one second because etcd counts TTLs in whole seconds. */
   private static final Duration MIN = Duration.ofSeconds(1);
 
   private Ttls() {}
 
-  /** Throws if {@code ttl} is outside of the limits. */
+  /**
+   * Throws an {@link IllegalArgumentException} if {@code ttl} is shorter than one second or longer
+   * than {@link #MAX}.
+   */
   public static void check(Duration ttl) {
     if (requireNonNull(ttl, "ttl").compareTo(MIN) < 0) {
       throw new IllegalArgumentException(

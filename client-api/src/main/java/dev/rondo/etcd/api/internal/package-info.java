@@ -1,4 +1,7 @@
-/** Access to internals of the public types for Rondo's own modules. Not for applications. */
+/**
+ * Helpers that Rondo's own modules share: copy-free access to {@code Bytes}, formatting of keys and
+ * URLs for messages, and TTL validation. Applications must not use this package.
+ */
 @NullMarked
 package dev.rondo.etcd.api.internal;
 
