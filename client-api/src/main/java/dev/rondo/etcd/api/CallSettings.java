@@ -32,7 +32,7 @@ public final class CallSettings {
    */
   public static final CallSettings DEFAULT = new Builder().build();
 
-  private static final Duration LONGEST = Duration.ofDays(365);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
   /**
    * The name and the timeout of an operation that the application has called, and that the client
@@ -228,10 +228,10 @@ public final class CallSettings {
      */
     public Builder timeout(Duration timeout) {
       requireNonNull(timeout, "timeout");
-      if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(LONGEST) > 0) {
+      if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
         throw new IllegalArgumentException(
             "timeout must be between 1 ms and "
-                + DurationText.of(LONGEST)
+                + DurationText.of(MAX_TIMEOUT)
                 + ", but was "
                 + DurationText.of(timeout));
       }

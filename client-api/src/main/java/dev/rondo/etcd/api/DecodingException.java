@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class DecodingException extends EtcdException {
   private static final long serialVersionUID = 1L;
   private static final String RETURNED_NULL = "the codec returned null";
-  private static final String KEY_IS_NO_TEXT = "the key is not UTF-8";
+  private static final String KEY_NOT_UTF8 = "the key is not UTF-8";
 
   private final transient @Nullable KeyValue kv; // null if the key is unknown
   private final transient Exception thrown;
@@ -60,7 +60,7 @@ public final class DecodingException extends EtcdException {
   @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static <T> T decodeEntry(Codec<T> codec, KeyValue kv) {
     if (!KeyText.isText(kv.key())) {
-      throw new DecodingException(describe(kv), kv, new IllegalArgumentException(KEY_IS_NO_TEXT));
+      throw new DecodingException(describe(kv), kv, new IllegalArgumentException(KEY_NOT_UTF8));
     }
     try {
       return decode(codec, kv.value(), kv);
@@ -76,7 +76,7 @@ public final class DecodingException extends EtcdException {
    */
   private static String reason(Exception thrown) {
     String message = String.valueOf(thrown.getMessage());
-    if (RETURNED_NULL.equals(message) || KEY_IS_NO_TEXT.equals(message)) {
+    if (RETURNED_NULL.equals(message) || KEY_NOT_UTF8.equals(message)) {
       return message;
     }
     Throwable cause = thrown.getCause();
