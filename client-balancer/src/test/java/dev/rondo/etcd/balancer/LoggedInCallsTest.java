@@ -517,17 +517,17 @@ class LoggedInCallsTest {
     Map<Runnable, String> mistakes =
         Map.of(
             () -> Connection.builder().user("", "b"),
-            "user must have at least one character, was empty",
+            "user must not be empty",
             () -> Connection.builder().user("a", new char[0]),
             "password must have at least one character, was empty",
             () -> Connection.builder().user("a", new char[] {'x', '\ud800'}),
             "password contains an unpaired surrogate",
             () -> Connection.builder().token(""),
-            "token must have at least one character, was empty",
+            "token must not be empty",
             () -> Connection.builder().token("clé"),
-            "token must consist of visible ASCII characters, and has another one",
+            "token must contain only visible ASCII characters",
             () -> Connection.builder().token("two words"),
-            "token must consist of visible ASCII characters, and has another one");
+            "token must contain only visible ASCII characters");
 
     assertThat(mistakes)
         .allSatisfy(

@@ -89,7 +89,11 @@ class UnderscoreHostTest {
             dns("shop_etcd_10"),
             trusting(),
             "exactly shop_etcd_1; the certificate has [shop_etcd_10]"),
-        arguments(HOST, dns("shop-etcd-1"), trusting(), "Use a host that the certificate names"),
+        arguments(
+            HOST,
+            dns("shop-etcd-1"),
+            trusting(),
+            "Use a host name that is listed in the certificate"),
         arguments("etcd_1.shop.test", dns("*.shop.test"), trusting(), "has [*.shop.test]"),
         arguments(
             HOST, issue("subjectKeyIdentifier=hash"), trusting(), "has []"), // only the common name

@@ -90,7 +90,7 @@ class RotatingCredentialsTest {
     assertRefused(Files.write(file, new byte[] {'a', 0, 'b', 0}), "is not UTF-8");
     assertRefused(Files.write(file, new byte[] {-1, -2, 'a'}), "is not UTF-16");
     assertRefused(Files.writeString(file, "\uFEFF"), "is empty");
-    assertRefused(Files.write(file, new byte[65_537]), "is larger than 65536 bytes");
+    assertRefused(Files.write(file, new byte[65_537]), "is larger than 64 KiB");
   }
 
   private static void assertRefused(Path file, String reason) {
@@ -121,7 +121,7 @@ class RotatingCredentialsTest {
   @Test
   void aWrongPasswordIsReportedWithTheMethodThatWasGivenIt() throws IOException {
     Path file = Files.writeString(folder.resolve("password"), "hunter2");
-    String advice = "invalid user ID or password. Correct the name or the password of ";
+    String advice = "invalid user ID or password. Correct the user name or password given to ";
 
     var fixed = get(connect(Connection.builder().user(USER, "hunter2\n")));
     var rotating = get(connect(within(2000).userFrom(USER, file)));

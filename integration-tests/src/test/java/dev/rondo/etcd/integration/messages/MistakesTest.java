@@ -97,7 +97,7 @@ class MistakesTest {
             this::put,
             "Connection refused",
             ":" + servers.unusedPort,
-            "Check that etcd runs there"),
+            "Check that etcd is running at that address"),
         mistake(
             "a server that does not respond",
             at(servers.silent.endpoint()),
