@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.internal.KeyText;
  * events and caches return keys in this form. Immutable and thread-safe.
  *
  * <pre>{@code
+ * kv.put("orders/17", "paid");
  * KeyValue found = kv.get("orders/17").orElseThrow();
  * String state = found.value().utf8();
  * Revision lastChange = found.modRevision();
