@@ -13,7 +13,7 @@ import java.util.Arrays;
  * KeyRange oneOrder = KeyRange.key("orders/17");
  * KeyRange allOrders = KeyRange.prefix("orders/");
  * KeyRange aToL = KeyRange.interval("users/a", "users/m"); // the end is exclusive
- * long orderCount = kv.count(allOrders);
+ * RangeResult found = kv.get(allOrders);
  * }</pre>
  *
  * <p>Prefer the factory methods to the constructor. The record's components use the same encoding
