@@ -115,8 +115,9 @@ class BytesTest {
     assertThatThrownBy(() -> bytes.at(3)).isInstanceOf(IndexOutOfBoundsException.class);
     assertThatThrownBy(() -> bytes.from(4))
         .isInstanceOf(IndexOutOfBoundsException.class)
-        .hasMessage("start must be between 0 and 3, was 4");
-    assertThatThrownBy(() -> bytes.from(-1)).hasMessage("start must be between 0 and 3, was -1");
+        .hasMessage("start must be between 0 and 3, but was 4");
+    assertThatThrownBy(() -> bytes.from(-1))
+        .hasMessage("start must be between 0 and 3, but was -1");
   }
 
   @Test

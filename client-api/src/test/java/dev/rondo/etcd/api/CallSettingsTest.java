@@ -3,6 +3,7 @@ package dev.rondo.etcd.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,7 @@ class CallSettingsTest {
   @Test
   void takesTenSecondsAndRepeatsNoWriteByDefault() {
     assertThat(CallSettings.DEFAULT)
-        .hasToString("CallSettings[timeout=PT10S, idempotent=false, waitForReady=true]");
+        .hasToString("CallSettings[timeout=10 s, idempotent=false, waitForReady=true]");
     assertThat(CallSettings.builder().build().timeout()).isEqualTo(Duration.ofSeconds(10));
   }
 
@@ -33,7 +34,8 @@ class CallSettingsTest {
   void refusesATimeoutOutOfBounds(Duration timeout) {
     assertThatThrownBy(() -> CallSettings.builder().timeout(timeout))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("timeout must be between PT0.001S and PT8760H, was " + timeout);
+        .hasMessage(
+            "timeout must be between 1 ms and 365 days, but was " + DurationText.of(timeout));
   }
 
   @ParameterizedTest

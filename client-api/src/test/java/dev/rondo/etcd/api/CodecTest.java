@@ -107,7 +107,7 @@ class CodecTest {
             DecodingException.class, () -> kv("apples", SECRET).value(Codec.int64()));
 
     assertThat(failure)
-        .hasMessageContaining("the value of \"apples\", changed last at revision 7,")
+        .hasMessageContaining("the value of \"apples\", last changed at revision 7,")
         .hasMessageContaining("cannot be decoded: the codec threw java.lang.NumberFormatException")
         .hasNoCause();
     assertThat(failure.code()).isEqualTo(Code.UNDECODABLE);

@@ -82,8 +82,7 @@ class KeyRangeTest {
   void refusesAnEmptyKey() {
     assertThatThrownBy(() -> KeyRange.key(""))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(
-            "a key must have at least one byte, was empty (for all keys use KeyRange.all())");
+        .hasMessage("a key must not be empty; to select all keys, use KeyRange.all()");
     assertThatThrownBy(() -> KeyRange.from("")).isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -95,7 +94,7 @@ class KeyRangeTest {
     assertThatThrownBy(() -> KeyRange.interval("a", "a"))
         .hasMessage("the end of a range must come after its start");
     assertThatThrownBy(() -> KeyRange.interval("a", ""))
-        .hasMessage("the end of an interval must have at least one byte, was empty");
+        .hasMessage("the end of an interval must not be empty");
   }
 
   @Test

@@ -11,7 +11,7 @@ class NumbersTest {
   void aRevisionIsNeverNegative() {
     assertThatThrownBy(() -> Revision.of(-1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a revision must be at least 0, was -1");
+        .hasMessage("a revision must be at least 0, but was -1");
   }
 
   @Test

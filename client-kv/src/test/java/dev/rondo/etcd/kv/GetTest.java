@@ -197,7 +197,7 @@ class GetTest {
   void refusesAnEmptyKey() {
     assertThatThrownBy(() -> kv.get(""))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("a key must have at least one byte, was empty");
+        .hasMessageStartingWith("a key must not be empty");
     assertThatThrownBy(() -> kv.async().get(Bytes.EMPTY))
         .isInstanceOf(IllegalArgumentException.class);
   }

@@ -302,9 +302,9 @@ class LeaseClientTest {
   @Test
   void refusesBadInputAtOnce() {
     assertThatThrownBy(() -> leases.async().keep(ofMillis(200)))
-        .hasMessage("ttl must be between PT1S and PT2500000H, was PT0.2S");
+        .hasMessage("ttl must be at least 1 s, but was 200 ms");
     assertThatThrownBy(() -> leases.grant(Duration.ofHours(2_500_000).plusNanos(1)))
-        .hasMessage("ttl must be between PT1S and PT2500000H, was PT2500000H0.000000001S");
+        .hasMessage("ttl must be at most 2500000 h, but was 2500000 h 0.000001 ms");
     assertThatThrownBy(() -> leases.async().revoke(LeaseId.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("id must not be LeaseId.NONE");

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a time to live or a margin either works, or is refused where it is given. */
 class TimeToLiveTest {
@@ -30,16 +29,15 @@ class TimeToLiveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "PT0.5S",
-        "PT0.999999999S",
-        "PT0S",
-        "PT-1S",
-        "PT2500000H0.001S",
-        "PT9223372036854775807S"
-      })
-  void allMethodsRefuseATimeToLiveAlike(Duration ttl) {
+  @CsvSource({
+    "PT0.5S, at least 1 s, 500 ms",
+    "PT0.999999999S, at least 1 s, 999.999999 ms",
+    "PT0S, at least 1 s, 0 s",
+    "PT-1S, at least 1 s, -1 s",
+    "PT2500000H0.001S, at most 2500000 h, 2500000 h 1 ms",
+    "PT9223372036854775807S, at most 2500000 h, 2562047788015215 h 30 min 7 s"
+  })
+  void allMethodsRefuseATimeToLiveAlike(Duration ttl, String limit, String printed) {
     List<ThrowingCallable> methods =
         List.of(
             () -> etcd.coordination().withTtl(ttl),
@@ -52,7 +50,7 @@ class TimeToLiveTest {
     for (ThrowingCallable method : methods) {
       assertThatIllegalArgumentException()
           .isThrownBy(method)
-          .withMessage("ttl must be between PT1S and PT2500000H, was " + ttl);
+          .withMessage("ttl must be " + limit + ", but was " + printed);
     }
   }
 

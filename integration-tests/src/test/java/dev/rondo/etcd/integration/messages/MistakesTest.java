@@ -77,13 +77,9 @@ class MistakesTest {
             "a TTL in milliseconds",
             plain(),
             etcd -> etcd.leases().grant(ofMillis(500)),
-            "ttl must be",
-            "PT0.5S"),
-        mistake(
-            "an empty key",
-            plain(),
-            etcd -> etcd.kv().get(""),
-            "a key must have at least one byte"));
+            "ttl must be at least 1 s",
+            "500 ms"),
+        mistake("an empty key", plain(), etcd -> etcd.kv().get(""), "a key must not be empty"));
   }
 
   private List<DynamicTest> connections() {

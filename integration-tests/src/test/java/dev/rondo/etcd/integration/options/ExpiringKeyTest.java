@@ -292,7 +292,7 @@ class ExpiringKeyTest {
         .withMessageStartingWith("ttl must come without lease and ignoreLease");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kv.put(key, "1", put -> put.ttl(Duration.ofMillis(999))))
-        .withMessage("ttl must be between PT1S and PT2500000H, was PT0.999S");
+        .withMessage("ttl must be at least 1 s, but was 999 ms");
 
     assertThat(requests.count()).isZero();
   }

@@ -76,7 +76,7 @@ class SingleKeyWatchTest {
   void rejectsAnEmptyKey() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> open(listener -> kv.watch("", listener)))
-        .withMessageContaining("at least one byte");
+        .withMessageContaining("a key must not be empty");
   }
 
   private void open(Function<WatchListener, Watch> watch) {

@@ -285,7 +285,7 @@ class AutoRegistrationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ttl=10, ttl must be between",
+    "ttl=10, ttl must be at least 1 s",
     "drain-time=-1s, must not be negative",
     "instance-id=a/b, without slashes",
     "host=http://shop, without scheme",
