@@ -1,4 +1,7 @@
-/** See {@link dev.rondo.etcd.kv}. */
+/**
+ * Rondo's client for etcd's keys, transactions, watches and caches. Start with {@link
+ * dev.rondo.etcd.kv.KvClient}.
+ */
 module dev.rondo.etcd.kv {
   requires transitive dev.rondo.etcd.balancer;
   requires static transitive org.jspecify;

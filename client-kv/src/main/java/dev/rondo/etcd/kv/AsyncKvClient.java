@@ -55,16 +55,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes keys without blocking. Has the operations of {@link KvClient}, but returns
- * futures. Safe for use by many threads.
+ * The asynchronous client for etcd's key-value API. It has the same operations as {@link KvClient},
+ * but returns futures instead of blocking. Get an instance from {@link KvClient#async}.
+ * Thread-safe.
  *
  * <pre>{@code
  * CompletableFuture<PutResult> later = kv.async().put("a", "b");
  * }</pre>
  *
  * <p>If a call fails, its future completes with the {@code EtcdException} that the blocking method
- * would throw. Invalid arguments cause an {@link IllegalArgumentException} immediately. Cancelling
- * a future cancels the call. Futures complete on the executor of the connection.
+ * would throw. An invalid argument throws an {@link IllegalArgumentException} immediately, instead
+ * of failing the future. Cancelling a future cancels the call. Futures complete on the executor
+ * from the {@linkplain CallSettings call settings}, which by default is the connection's executor.
+ *
+ * <p>See {@link KvClient} for timeouts and retries, and for how to retry writes safely.
  */
 public class AsyncKvClient {
   private final Calls calls;
@@ -83,13 +87,20 @@ public class AsyncKvClient {
     this.results = new Results(namespace);
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with some call settings changed, as in {@code kv.with(call ->
+   * call.timeout(Duration.ofSeconds(3)))}. Settings that {@code changes} does not set keep their
+   * current values. This client itself is not modified.
+   */
   public AsyncKvClient with(Consumer<CallSettings.Builder> changes) {
     requireNonNull(changes, "changes");
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client in which {@code settings} replaces all call settings. This client
+   * itself is not modified.
+   */
   public AsyncKvClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new AsyncKvClient(calls.with(settings), namespace, guards);
@@ -116,7 +127,7 @@ public class AsyncKvClient {
   /**
    * Reads one key with options, such as a revision. The result is empty if the key does not exist.
    *
-   * @throws IllegalArgumentException if the options request only a count
+   * @throws IllegalArgumentException if the options set {@code countOnly}
    */
   public CompletableFuture<Optional<KeyValue>> get(Bytes key, Consumer<GetOptions> options) {
     ChosenGet chosen = GetOptions.chosen(options);
@@ -132,17 +143,27 @@ public class AsyncKvClient {
     return getWithHeader(Bytes.utf8(requireNonNull(key, "key")));
   }
 
-  /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
+  /**
+   * Reads one key like {@link #get(Bytes)}, and also returns the response header. The header
+   * contains the store's revision at the time of the read, even if the key does not exist. Start a
+   * watch at the next revision to receive all later changes.
+   */
   public CompletableFuture<GetResult> getWithHeader(Bytes key) {
     return get(KeyRange.key(key), ChosenGet.DEFAULT, results::get);
   }
 
-  /** Reads all keys in a range. For large ranges see {@link #scan(KeyRange)}. */
+  /**
+   * Reads all keys in a range with a single request. For a large range, use {@link
+   * #scan(KeyRange)}, which reads page by page.
+   */
   public CompletableFuture<RangeResult> get(KeyRange range) {
     return get(range, ChosenGet.DEFAULT, results::range);
   }
 
-  /** Reads a range with options, such as a limit. */
+  /**
+   * Reads a range with options, such as a sort order, or {@link GetOptions#limit} and {@link
+   * GetOptions#after(Bytes)} for pagination.
+   */
   public CompletableFuture<RangeResult> get(KeyRange range, Consumer<GetOptions> options) {
     return get(range, GetOptions.chosen(options), results::range);
   }
@@ -157,7 +178,10 @@ public class AsyncKvClient {
     return put(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")));
   }
 
-  /** Writes a key. */
+  /**
+   * Creates or overwrites a key. If the key was attached to a lease, it is detached, and so no
+   * longer expires.
+   */
   public CompletableFuture<PutResult> put(Bytes key, Bytes value) {
     return put(key, value, options -> {});
   }
@@ -171,7 +195,7 @@ public class AsyncKvClient {
   }
 
   /**
-   * Writes a key with options, such as a lease.
+   * Writes a key with options, such as a lease or a time to live (TTL).
    *
    * @throws IllegalArgumentException if the key is empty
    */
@@ -235,7 +259,7 @@ public class AsyncKvClient {
     return delete(KeyRange.key(key), options);
   }
 
-  /** Deletes all keys in a range. */
+  /** Deletes all keys in a range atomically. */
   public CompletableFuture<DeleteResult> delete(KeyRange range) {
     return delete(range, options -> {});
   }
@@ -256,7 +280,10 @@ public class AsyncKvClient {
     return bulk().putAll(entries, Bytes::utf8, options).start();
   }
 
-  /** Writes keys, encoded in UTF-8, with values that {@code codec} encodes. */
+  /**
+   * Writes keys, encoded in UTF-8, with values that {@code codec} encodes; see {@link
+   * #putAll(Iterable, Consumer)}.
+   */
   public <T> CompletableFuture<BulkResult> putAll(
       Map<String, ? extends T> entries, Codec<T> codec) {
     requireNonNull(entries, "entries");
@@ -271,8 +298,9 @@ public class AsyncKvClient {
 
   /**
    * Writes any number of keys, <b>not atomically</b>; see {@link KvClient#putAll(Iterable,
-   * Consumer)}. The entries are read on this client's executor, and must not change until the
-   * future is done. Cancelling it stops the call, without a report of the keys that are done.
+   * Consumer)}. The client iterates over {@code entries} on its executor, so do not modify them
+   * until the future has completed. Cancelling the future stops the operation, but you then get no
+   * report of which keys were written.
    */
   public CompletableFuture<BulkResult> putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
@@ -285,8 +313,8 @@ public class AsyncKvClient {
   }
 
   /**
-   * Reads any number of keys; see {@link KvClient#getAll(Iterable)}. They must not change until the
-   * future is done.
+   * Reads any number of keys; see {@link KvClient#getAll(Iterable)}. Do not modify {@code keys}
+   * until the future has completed.
    */
   public CompletableFuture<Map<Bytes, KeyValue>> getAll(Iterable<Bytes> keys) {
     return bulk().getAll(keys, Function.identity()).start();
@@ -298,8 +326,8 @@ public class AsyncKvClient {
   }
 
   /**
-   * Deletes any number of keys, <b>not atomically</b>; see {@link KvClient#deleteAll(Iterable)}.
-   * They must not change until the future is done.
+   * Deletes any number of keys, <b>not atomically</b>; see {@link KvClient#deleteAll(Iterable)}. Do
+   * not modify {@code keys} until the future has completed.
    */
   public CompletableFuture<BulkResult> deleteAll(Iterable<Bytes> keys) {
     return bulk().deleteAll(keys, Function.identity()).start();
@@ -310,7 +338,8 @@ public class AsyncKvClient {
   }
 
   /**
-   * Runs a transaction.
+   * Runs one of etcd's if-then-else transactions; see {@link Txn}. If a comparison does not hold,
+   * the future still completes normally, so check {@link TxnResult#succeeded}.
    *
    * @throws IllegalArgumentException if the transaction has neither comparisons nor operations
    */
@@ -337,8 +366,9 @@ public class AsyncKvClient {
   }
 
   /**
-   * Returns whether a member may run a transaction that only reads on its local state. etcd sends
-   * nested transactions through the quorum.
+   * Returns whether a member can answer a read-only transaction from its local data, which requires
+   * that all operations are serializable gets. A nested transaction does not qualify, because etcd
+   * always needs a quorum for it.
    */
   private static boolean isSerializable(TxnRequest txn) {
     List<RequestOp> operations = operations(txn);
@@ -353,16 +383,21 @@ public class AsyncKvClient {
   }
 
   /**
-   * Runs {@code code} as a transaction; see {@link KvClient#transact}. The transaction occupies a
-   * thread of this client's executor while it runs; beyond 64 at a time, they wait without one.
-   * Code that is running when the future is cancelled or the timeout expires is not interrupted,
-   * but its writes are dropped.
+   * Runs {@code code} as one atomic transaction; see {@link KvClient#transact}.
+   *
+   * <p>The transaction occupies a thread of this client's executor while it runs. At most 64
+   * transactions run at a time on each executor, and the others wait without occupying a thread. If
+   * the future is cancelled or the timeout expires while {@code code} is running, the code is not
+   * interrupted, but its writes are discarded.
    */
   public <T extends @Nullable Object> CompletableFuture<T> transact(Function<Transaction, T> code) {
     return TransactCall.start(transactScope(), code, TransactResult::value);
   }
 
-  /** Does the same as {@link #transact}, and also returns the revision of the transaction. */
+  /**
+   * Runs {@code code} like {@link #transact}, and returns the transaction's revision together with
+   * the code's result.
+   */
   public <T extends @Nullable Object> CompletableFuture<TransactResult<T>> transactWithRevision(
       Function<Transaction, T> code) {
     return TransactCall.start(transactScope(), code, Function.identity());
@@ -381,7 +416,10 @@ public class AsyncKvClient {
     return putIfAbsent(key, value, LeaseId.NONE);
   }
 
-  /** Writes a key if it does not exist. */
+  /**
+   * Writes a key if it does not exist. If the key already exists, the call does not fail, so check
+   * {@link ConditionalPutResult#succeeded}.
+   */
   public CompletableFuture<ConditionalPutResult> putIfAbsent(Bytes key, Bytes value) {
     return putIfAbsent(key, value, LeaseId.NONE);
   }
@@ -397,9 +435,10 @@ public class AsyncKvClient {
   }
 
   /**
-   * Writes a key if it does not exist, and attaches it to {@code lease}, in one transaction.
+   * Writes a key if it does not exist, and attaches it to {@code lease}. The check and the write
+   * are atomic.
    *
-   * @param lease {@link LeaseId#NONE} for no lease
+   * @param lease the lease for the new key, or {@link LeaseId#NONE} for no lease
    */
   public CompletableFuture<ConditionalPutResult> putIfAbsent(
       Bytes key, Bytes value, LeaseId lease) {
@@ -442,9 +481,12 @@ public class AsyncKvClient {
   }
 
   /**
-   * Replaces the value of a key if the current value is {@code expected}, in one transaction. The
-   * key keeps its lease. This does not detect a value that was changed and then changed back; to
-   * detect that, compare the revision.
+   * Atomically replaces the value of a key if the current value is {@code expected}. The key keeps
+   * its lease. If the key has another value or does not exist, the call does not fail, so check
+   * {@link ConditionalPutResult#succeeded}.
+   *
+   * <p>This method does not detect a value that was changed and then changed back. To detect that,
+   * use {@link #compareAndSet(Bytes, Revision, Bytes)}.
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       Bytes key, Bytes expected, Bytes value) {
@@ -458,10 +500,11 @@ public class AsyncKvClient {
   }
 
   /**
-   * Writes a key if its mod revision is {@code expected}. The key and the value are encoded in
-   * UTF-8.
+   * Writes a key if its mod revision is {@code expected}; see {@link #compareAndSet(Bytes,
+   * Revision, Bytes)}. The key and the value are encoded in UTF-8.
    *
-   * @param expected {@link Revision#NONE} if the key must not exist
+   * @param expected the mod revision that you have read, or {@link Revision#NONE} if the key must
+   *     not exist
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       String key, Revision expected, String value) {
@@ -472,15 +515,17 @@ public class AsyncKvClient {
   }
 
   /**
-   * Writes a key if its mod revision is {@code expected}, in one transaction. The key keeps its
-   * lease.
+   * Atomically writes a key if its mod revision (the revision of its last change) is {@code
+   * expected}. The key keeps its lease. If the mod revision is different, the call does not fail,
+   * so check {@link ConditionalPutResult#succeeded}.
    *
-   * @param expected {@link Revision#NONE} if the key must not exist
+   * @param expected the mod revision that you have read, or {@link Revision#NONE} if the key must
+   *     not exist
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       Bytes key, Revision expected, Bytes value) {
     requireNonNull(expected, "expected");
-    // etcd refuses to keep the lease of a key that does not exist.
+    // etcd rejects ignoreLease for a key that does not exist.
     Consumer<PutOptions> options =
         expected.equals(Revision.NONE) ? put -> {} : PutOptions::ignoreLease;
     return putIf(
@@ -505,6 +550,7 @@ public class AsyncKvClient {
    * history was already compacted at this revision or a later one.
    *
    * @throws IllegalArgumentException if the revision is {@link Revision#NONE}
+   * @throws UnsupportedOperationException if this client has {@linkplain #guardedBy guards}
    */
   public CompletableFuture<CompactResult> compact(
       Revision revision, Consumer<CompactOptions> options) {
@@ -533,9 +579,11 @@ public class AsyncKvClient {
   }
 
   /**
-   * Reads a large range page by page. All pages are read at the same revision: the one in {@code
-   * options} or, by default, the newest one. The returned future holds the first page. Each page is
-   * a separate call with its own timeout.
+   * Reads a large range page by page. The returned future completes with the first page, and {@link
+   * ScanPage#next} reads the following one. Each page is a separate call with its own timeout.
+   *
+   * <p>All pages are read at the same revision, so they form a consistent snapshot. By default,
+   * that is the newest revision at the start of the scan.
    */
   public CompletableFuture<ScanPage> scan(KeyRange range, Consumer<ScanOptions> options) {
     requireNonNull(range, "range");
@@ -584,8 +632,8 @@ public class AsyncKvClient {
    * Notifies {@code listener} of every change in a range; see {@link KvClient#watch(KeyRange,
    * Consumer, WatchListener)}.
    *
-   * @return the watch, once a server has created it; ending the future before that, by {@code
-   *     cancel}, {@code orTimeout} or in any other way, closes the watch
+   * @return a future that completes when etcd has created the watch. If you cancel or complete the
+   *     future before then, for example with {@code orTimeout}, the watch is closed.
    */
   public CompletableFuture<Watch> watch(
       KeyRange range, Consumer<WatchOptions> options, WatchListener listener) {
@@ -602,13 +650,16 @@ public class AsyncKvClient {
     return watchPublisher(range, options -> {});
   }
 
-  /** See {@link KvClient#watchPublisher(KeyRange, Consumer)}. */
+  /**
+   * Returns a publisher of the changes in a range; see {@link KvClient#watchPublisher(KeyRange,
+   * Consumer)}.
+   */
   public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
     requireNonNull(options, "options");
     return new WatchPublisher(calls, namespace, range, WatchOptions.of(options));
   }
 
-  /** Returns a view of the keys under a prefix; see {@link KvClient#typed}. */
+  /** Returns a typed view of the keys under a prefix; see {@link KvClient#typed}. */
   public <T> AsyncTypedKv<T> typed(String prefix, Codec<T> codec) {
     return new AsyncTypedKv<>(this, typedKeys(prefix, codec), /* decodesOnCaller= */ false);
   }
@@ -632,26 +683,33 @@ public class AsyncKvClient {
     return new AsyncKvClient(calls, namespace.nested(prefix), guards);
   }
 
-  /** Returns a client that makes writes under conditions; see {@link KvClient#guardedBy}. */
+  /**
+   * Returns a client whose writes are applied only if all {@code conditions} hold; see {@link
+   * KvClient#guardedBy}.
+   */
   public AsyncKvClient guardedBy(Compare... conditions) {
     return new AsyncKvClient(calls, namespace, guards.and(requests.compares(conditions)));
   }
 
-  /** See {@link KvClient#hasGuardFailed}. */
+  /**
+   * Returns whether a write has failed with {@code GUARD_FAILED}; see {@link
+   * KvClient#hasGuardFailed}.
+   */
   public boolean hasGuardFailed() {
     return guards.hasFailed().get();
   }
 
-  /** Keeps a local copy of a range; see {@link #cache(KeyRange, Consumer)}. */
+  /** Opens a local cache of a range; see {@link #cache(KeyRange, Consumer)}. */
   public CompletableFuture<KeyCache> cache(KeyRange range) {
     return cache(range, options -> {});
   }
 
   /**
-   * Keeps a local copy of a range; see {@link KvClient#cache(KeyRange, Consumer)}.
+   * Opens a local cache of a range; see {@link KvClient#cache(KeyRange, Consumer)}.
    *
-   * @return the cache, once the whole range has been read and is watched; ending the future before
-   *     that, by {@code cancel}, {@code orTimeout} or in any other way, closes the cache
+   * @return a future that completes when the whole range has been loaded and is being watched. If
+   *     you cancel or complete the future before then, for example with {@code orTimeout}, the
+   *     cache is closed.
    */
   public CompletableFuture<KeyCache> cache(KeyRange range, Consumer<CacheOptions> options) {
     return cache(range, options, null);

@@ -27,16 +27,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Has the operations of {@link TypedKv}, but returns futures, as {@link AsyncKvClient} does. Values
- * are encoded by the calling thread, and decoded on the executor of the connection. Safe for use by
- * many threads.
+ * The asynchronous form of {@link TypedKv}. It has the same operations, but returns futures, which
+ * behave as described in {@link AsyncKvClient}. Values are encoded on the calling thread, and
+ * decoded on the client's executor. Thread-safe.
  *
  * @param <T> the type of the values
  */
 public class AsyncTypedKv<T> {
   private final AsyncKvClient kv;
   private final TypedKeys<T> keys;
-  private final boolean decodesOnCaller; // only for TypedKv, whose callers wait anyway
+  private final boolean decodesOnCaller; // true only for TypedKv, whose callers block anyway
 
   AsyncTypedKv(AsyncKvClient kv, TypedKeys<T> keys, boolean decodesOnCaller) {
     this.kv = kv;
@@ -94,7 +94,7 @@ public class AsyncTypedKv<T> {
         result.succeeded(), result.header().revision(), result.existing().map(keys::entry));
   }
 
-  /** See {@link TypedKv#update}. The function and the codec run on the executor. */
+  /** See {@link TypedKv#update}. Both {@code change} and the codec run on the client's executor. */
   public CompletableFuture<T> update(String key, Function<Optional<T>, ? extends T> change) {
     return kv.transact(keys.update(key, change));
   }
@@ -174,7 +174,11 @@ public class AsyncTypedKv<T> {
         TypedCache::close);
   }
 
-  /** The calls of {@link TypedKv} complete on I/O threads, where a codec must not run. */
+  /**
+   * Applies {@code decoder} to the result of a call. The calls that {@link TypedKv} makes complete
+   * on I/O threads, where an application's codec must not run. For those calls, this method waits
+   * for the result and decodes it on the calling thread.
+   */
   private <S, R> CompletableFuture<R> decode(
       String operation, CompletableFuture<S> call, Function<S, R> decoder) {
     return decodesOnCaller

@@ -24,7 +24,10 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Makes the calls behind {@code putAll}, {@code getAll} and {@code deleteAll}. */
+/**
+ * Checks the arguments of {@code putAll}, {@code getAll} and {@code deleteAll}, and creates the
+ * {@link BulkCall} that carries out the operation.
+ */
 record BulkCalls(Calls calls, Guards guards, Requests requests, Results results) {
   <V> BulkCall<?, ?, BulkResult> putAll(
       Map<String, ? extends V> entries, Function<V, Bytes> encode, Consumer<PutOptions> options) {
@@ -93,7 +96,10 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
     return new BulkCall<>("getAll", calls, guards, keys, new BulkReads<>(encode));
   }
 
-  /** A collection can be read twice, so nothing is sent if one of its keys is invalid. */
+  /**
+   * Validates all keys in advance if the input is a collection, so that nothing is sent if one key
+   * is invalid. Other iterables are skipped, because they may not support a second iteration.
+   */
   private static <E> void checkEarly(Iterable<E> elements, Function<E, Bytes> key) {
     if (elements instanceof Collection) {
       for (E element : elements) {
@@ -103,7 +109,10 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
     }
   }
 
-  /** Adds up the results of writes. */
+  /**
+   * The job for {@code putAll} and {@code deleteAll}. Counts the written or deleted keys, and
+   * tracks the highest revision.
+   */
   private static final class BulkWrites<E> implements BulkJob<E, BulkResult, BulkResult> {
     private final Function<E, Bytes> key;
     private final BiFunction<Bytes, E, KeyRequest<BulkResult>> request;
@@ -137,7 +146,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
     }
   }
 
-  /** Collects the keys that exist. */
+  /** The job for {@code getAll}. Collects the keys that exist, with their values. */
   private final class BulkReads<K>
       implements BulkJob<K, Optional<Map.Entry<K, KeyValue>>, Map<K, KeyValue>> {
     private final Function<K, Bytes> encode;

@@ -5,7 +5,10 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.wire.CompactionRequest;
 import java.util.function.Consumer;
 
-/** Options for compacting the history. */
+/**
+ * Options for {@link KvClient#compact}. Set them in the lambda that you pass to that method, and do
+ * not use this object after the lambda has returned.
+ */
 public final class CompactOptions {
   private final CompactionRequest.Builder request = CompactionRequest.newBuilder();
 
@@ -19,8 +22,8 @@ public final class CompactOptions {
   }
 
   /**
-   * Waits until the member that receives the request has removed the old revisions from its disk.
-   * This can take long, so the call may need a longer timeout.
+   * Makes the call wait until the member that receives the request has removed the old revisions
+   * from its disk. This can take a long time, so the call may need a longer timeout.
    */
   public CompactOptions physical() {
     return physical(true);

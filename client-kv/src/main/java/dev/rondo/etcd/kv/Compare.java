@@ -8,7 +8,8 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 
 /**
- * A comparison of a transaction.
+ * A condition on a key or a range of keys, for use in {@link Txn#when} and {@link
+ * KvClient#guardedBy}. Immutable.
  *
  * <pre>{@code
  * import static dev.rondo.etcd.kv.Compare.missing;
@@ -18,9 +19,11 @@ import dev.rondo.etcd.api.Revision;
  *     Txn.when(missing("lock"), modRevision("config").isEqualTo(seen)).then(put("lock", "me")));
  * }</pre>
  *
- * <p>If a key does not exist, its version, revisions and lease are 0, and comparisons of its value
- * never hold. A comparison of a range holds if it holds for every key in the range. A range without
- * keys is compared like a key that does not exist.
+ * <p>If a key does not exist, its version, create revision, mod revision and lease ID count as 0. A
+ * comparison of a missing key's value is always false, even with {@code isNotEqualTo}.
+ *
+ * <p>A comparison of a range holds if it holds for every key in the range. A range that contains no
+ * keys is treated like a key that does not exist.
  */
 public sealed interface Compare {
   /** Returns the keys to compare. */
@@ -29,19 +32,20 @@ public sealed interface Compare {
   /** Returns the relation that must hold between the actual and the given value. */
   Relation relation();
 
-  /**
-   * Compares the version of a key, encoded in UTF-8: how often it was written since its creation.
-   */
+  /** Compares the version of a key, encoded in UTF-8; see {@link #version(Bytes)}. */
   static VersionSubject version(String key) {
     return version(KeyRange.key(key));
   }
 
-  /** Compares the version of a key: how often it was written since its creation. */
+  /**
+   * Compares the version of a key, which is the number of times that the key has been written since
+   * it was created. A new key has version 1.
+   */
   static VersionSubject version(Bytes key) {
     return version(KeyRange.key(key));
   }
 
-  /** Compares the version of each key in a range: how often it was written since its creation. */
+  /** Compares the version of each key in a range; see {@link #version(Bytes)}. */
   static VersionSubject version(KeyRange range) {
     return new CompareSubjects.OfVersion(requireNonNull(range, "range"));
   }
@@ -51,7 +55,7 @@ public sealed interface Compare {
     return createRevision(KeyRange.key(key));
   }
 
-  /** Compares the create revision of a key. */
+  /** Compares the create revision of a key, which is the revision at which the key was created. */
   static Subject<Revision> createRevision(Bytes key) {
     return createRevision(KeyRange.key(key));
   }
@@ -66,7 +70,7 @@ public sealed interface Compare {
     return modRevision(KeyRange.key(key));
   }
 
-  /** Compares the mod revision of a key. */
+  /** Compares the mod revision of a key, which is the revision of the key's last change. */
   static Subject<Revision> modRevision(Bytes key) {
     return modRevision(KeyRange.key(key));
   }
@@ -149,8 +153,8 @@ public sealed interface Compare {
   }
 
   /**
-   * The attribute of a key to compare, such as its lease. The methods add the value to compare it
-   * with and return the comparison.
+   * The left-hand side of a comparison: an attribute of a key, such as its lease. Each method takes
+   * the value to compare the attribute with, and returns the finished {@link Compare}.
    *
    * @param <T> the type of the attribute
    */
@@ -159,7 +163,7 @@ public sealed interface Compare {
     /** Holds if the attribute has this relation to {@code other}. */
     Compare is(Relation relation, T other);
 
-    /** Does the same as {@link #is}, whose name is a keyword in Kotlin. */
+    /** An alias of {@link #is} for Kotlin, where {@code is} is a keyword. */
     default Compare hasRelation(Relation relation, T other) {
       return is(relation, other);
     }
@@ -186,8 +190,8 @@ public sealed interface Compare {
   }
 
   /**
-   * The value of a key to compare. Values are ordered lexicographically by unsigned bytes; a prefix
-   * comes before longer values.
+   * The left-hand side of a comparison of a key's value. Values are ordered lexicographically as
+   * unsigned bytes, and a value comes before any longer value that begins with it.
    */
   @FunctionalInterface
   interface ValueSubject extends Subject<Bytes> {
@@ -213,14 +217,15 @@ public sealed interface Compare {
   }
 
   /**
-   * The version of a key to compare. Not a {@link Subject}, so that it accepts primitive numbers.
+   * The left-hand side of a comparison of a key's version. This interface does not extend {@link
+   * Subject}, so that its methods can take a primitive {@code long}.
    */
   @FunctionalInterface
   interface VersionSubject {
     /** Holds if the actual version has this relation to {@code version}. */
     Compare is(Relation relation, long version);
 
-    /** Does the same as {@link #is}, whose name is a keyword in Kotlin. */
+    /** An alias of {@link #is} for Kotlin, where {@code is} is a keyword. */
     default Compare hasRelation(Relation relation, long version) {
       return is(relation, version);
     }
@@ -247,11 +252,12 @@ public sealed interface Compare {
   }
 
   /**
-   * Compares versions.
+   * A comparison of key versions, as created by {@link Compare#version(KeyRange)}.
    *
    * @param range the keys to compare
-   * @param relation the relation of their versions to {@code version}
-   * @param version at least 0; 0 is the version of a key that does not exist
+   * @param relation the relation that each key's version must have to {@code version}
+   * @param version the version to compare with; at least 0, which is the version of a key that does
+   *     not exist
    */
   record Version(KeyRange range, Relation relation, long version) implements Compare {
     /** Checks that the version is not negative. */
@@ -263,38 +269,40 @@ public sealed interface Compare {
   }
 
   /**
-   * Compares create revisions.
+   * A comparison of create revisions, as created by {@link Compare#createRevision(KeyRange)}.
    *
    * @param range the keys to compare
-   * @param relation the relation of their create revisions to {@code revision}
-   * @param revision {@link Revision#NONE} is the revision of a key that does not exist
+   * @param relation the relation that each key's create revision must have to {@code revision}
+   * @param revision the revision to compare with; a key that does not exist has {@link
+   *     Revision#NONE}
    */
   record CreateRevision(KeyRange range, Relation relation, Revision revision) implements Compare {}
 
   /**
-   * Compares mod revisions.
+   * A comparison of mod revisions, as created by {@link Compare#modRevision(KeyRange)}.
    *
    * @param range the keys to compare
-   * @param relation the relation of their mod revisions to {@code revision}
-   * @param revision {@link Revision#NONE} is the revision of a key that does not exist
+   * @param relation the relation that each key's mod revision must have to {@code revision}
+   * @param revision the revision to compare with; a key that does not exist has {@link
+   *     Revision#NONE}
    */
   record ModRevision(KeyRange range, Relation relation, Revision revision) implements Compare {}
 
   /**
-   * Compares values.
+   * A comparison of values, as created by {@link Compare#value(KeyRange)}.
    *
    * @param range the keys to compare
-   * @param relation the relation of their values to {@code value}
+   * @param relation the relation that each key's value must have to {@code value}
    * @param value the value to compare with
    */
   record Value(KeyRange range, Relation relation, Bytes value) implements Compare {}
 
   /**
-   * Compares leases.
+   * A comparison of lease IDs, as created by {@link Compare#lease(KeyRange)}.
    *
    * @param range the keys to compare
-   * @param relation the relation of their leases to {@code lease}
-   * @param lease {@link LeaseId#NONE} is the lease of a key that is not attached to any
+   * @param relation the relation that each key's lease ID must have to {@code lease}
+   * @param lease the lease ID to compare with; a key without a lease has {@link LeaseId#NONE}
    */
   record Lease(KeyRange range, Relation relation, LeaseId lease) implements Compare {}
 }

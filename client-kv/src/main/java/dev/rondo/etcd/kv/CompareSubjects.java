@@ -8,7 +8,10 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.Compare.Relation;
 
-/** The attributes that {@link Compare} offers. Unlike lambdas, they print their keys. */
+/**
+ * The implementations of the subject interfaces in {@link Compare}. They are records rather than
+ * lambdas, so that their {@code toString()} shows the keys.
+ */
 final class CompareSubjects {
   private CompareSubjects() {}
 

@@ -5,7 +5,10 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import java.util.function.Consumer;
 
-/** Options for deleting keys. By default, the deleted keys are not returned. */
+/**
+ * Options for deleting keys. By default, the deleted keys are not returned. Set the options in the
+ * lambda that you pass to {@code delete}, and do not use this object after the lambda has returned.
+ */
 public final class DeleteOptions {
   private final DeleteRangeRequest.Builder request = DeleteRangeRequest.newBuilder();
 
@@ -18,7 +21,7 @@ public final class DeleteOptions {
     return chosen.request.build();
   }
 
-  /** Requests the deleted keys and their values: {@link DeleteResult#previous}. */
+  /** Makes the call return the deleted keys and their values in {@link DeleteResult#previous}. */
   public DeleteOptions prevKv() {
     return prevKv(true);
   }

@@ -9,11 +9,12 @@ import java.util.List;
  *
  * @param header the response header
  * @param deleted the number of deleted keys
- * @param previous the deleted keys with their values; empty if not requested
+ * @param previous the deleted keys with their values; empty unless {@link DeleteOptions#prevKv()}
+ *     was set
  */
 public record DeleteResult(ResponseHeader header, long deleted, List<KeyValue> previous)
     implements OpResult {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public DeleteResult {
     previous = List.copyOf(previous);
   }

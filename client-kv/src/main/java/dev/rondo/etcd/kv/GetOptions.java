@@ -18,6 +18,9 @@ import java.util.function.Consumer;
  * RangeResult newest =
  *     kv.get(KeyRange.prefix("jobs/"), get -> get.limit(10).sort(SortTarget.MOD, SortOrder.DESCEND));
  * }</pre>
+ *
+ * <p>Set the options in the lambda that you pass to {@code get}. This object is not thread-safe,
+ * and must not be used after the lambda has returned.
  */
 public final class GetOptions {
   private final RangeRequest.Builder request = RangeRequest.newBuilder();
@@ -26,10 +29,10 @@ public final class GetOptions {
   private GetOptions() {}
 
   /**
-   * The options that a lambda has set.
+   * An immutable copy of the options that the application's lambda has set.
    *
-   * @param request has no keys
-   * @param after empty for none
+   * @param request a request that has the options, but no keys yet
+   * @param after the pagination cursor; empty if none was set
    */
   record ChosenGet(RangeRequest request, Bytes after) {
     static final ChosenGet DEFAULT = new ChosenGet(RangeRequest.getDefaultInstance(), Bytes.EMPTY);
@@ -107,20 +110,27 @@ public final class GetOptions {
     return this;
   }
 
-  /** Reads the keys after this one, encoded in UTF-8; see {@link #after(Bytes)}. */
+  /**
+   * Reads only the keys after {@code key}, which is encoded in UTF-8; see {@link #after(Bytes)}.
+   */
   public GetOptions after(String key) {
     return after(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /**
-   * Reads only the keys of the range that come after {@code key} in the order of the result: the
-   * greater ones or, in descending order, the smaller ones. With a {@link #limit} and the last key
-   * of a page, this reads the next page. {@link RangeResult#count} counts only these keys. The keys
-   * cannot be {@linkplain #sort sorted} by anything but the key.
+   * Reads only the keys in the range that come after {@code key}. Use this option for pagination:
+   * set a {@link #limit}, and pass the last key of the previous page.
    *
-   * <p>Each call reads the newest revision, unless one is set.
+   * <p>"After" refers to the order of the result, so a read in descending order returns the keys
+   * that are smaller than {@code key}. {@link RangeResult#count} counts only the keys after {@code
+   * key}. This option cannot be combined with {@linkplain #sort sorting} by anything other than the
+   * key.
    *
-   * @param key need not exist, nor lie in the range; empty, the default, for the first page
+   * <p>Each page is read at the newest revision. If all pages must form a consistent snapshot, set
+   * the same {@link #revision} for each of them.
+   *
+   * @param key the cursor, which does not have to exist or lie inside the range. The default is an
+   *     empty key, which reads the first page.
    */
   public GetOptions after(Bytes key) {
     after = requireNonNull(key, "key");
@@ -128,10 +138,10 @@ public final class GetOptions {
   }
 
   /**
-   * Reads the store at this revision. The call fails with {@code COMPACTED} if the revision was
-   * compacted, and with {@code FUTURE_REVISION} if it does not exist yet.
+   * Reads the keys as they were at the given revision. The call fails with {@code COMPACTED} if the
+   * revision has been compacted, and with {@code FUTURE_REVISION} if it does not exist yet.
    *
-   * @param revision {@link Revision#NONE}, the default, for the newest
+   * @param revision the revision to read at; the default, {@link Revision#NONE}, means the newest
    */
   public GetOptions revision(Revision revision) {
     requireNonNull(revision, "revision");
@@ -140,13 +150,15 @@ public final class GetOptions {
   }
 
   /**
-   * Sorts the keys; by default they are in ascending key order. The limit applies after sorting, so
-   * the server reads the whole range for any other order.
+   * Sets the sort order of the result. The default is ascending key order. For any other order,
+   * etcd has to read the whole range even if a {@link #limit} is set, because it applies the limit
+   * after sorting.
    */
   public GetOptions sort(SortTarget target, SortOrder order) {
     requireNonNull(target, "target");
     requireNonNull(order, "order");
-    // For any explicit sort, even in key order, etcd reads the whole range.
+    // Do not request the default order explicitly: etcd reads the whole range for any explicit
+    // sort, even in ascending key order.
     boolean isDefault = target == SortTarget.KEY && order == SortOrder.ASCEND;
     request.setSortTarget(RangeRequest.SortTarget.valueOf(target.name()));
     request.setSortOrder(
@@ -155,8 +167,9 @@ public final class GetOptions {
   }
 
   /**
-   * Allows the member that receives the request to respond from its local state. This is faster and
-   * works without a leader, but the data may be stale. By default reads are linearizable.
+   * Makes this a serializable read, which the receiving member answers from its local data. Such a
+   * read is faster and works even when the cluster has no leader, but it may return stale data. By
+   * default, reads are linearizable.
    */
   public GetOptions serializable() {
     return serializable(true);
@@ -168,7 +181,7 @@ public final class GetOptions {
     return this;
   }
 
-  /** Omits the values. Servers from etcd 3.7 on also omit the leases. */
+  /** Returns the keys without their values. etcd 3.7 and later also omit the lease IDs. */
   public GetOptions keysOnly() {
     return keysOnly(true);
   }
@@ -180,8 +193,9 @@ public final class GetOptions {
   }
 
   /**
-   * Returns only the number of keys in the range. Cannot be combined with revision bounds, because
-   * etcd would ignore them.
+   * Returns only the number of keys in the range, in {@link RangeResult#count}. This option cannot
+   * be combined with revision filters such as {@link #minModRevision}, because etcd would ignore
+   * the filters when counting.
    */
   public GetOptions countOnly() {
     return countOnly(true);

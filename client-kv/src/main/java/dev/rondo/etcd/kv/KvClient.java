@@ -44,7 +44,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes keys. Safe for use by many threads.
+ * The blocking client for etcd's key-value API: gets, puts, deletes, transactions, watches and
+ * caches. Get an instance from {@code etcd.kv()}, or create one with {@link #over}. Thread-safe.
  *
  * <pre>{@code
  * KvClient kv = KvClient.over(connection);
@@ -58,21 +59,36 @@ import org.jspecify.annotations.Nullable;
  *             .orElse(Op.get("orders/17")));
  * }</pre>
  *
- * <p>All methods that call the cluster throw an {@link EtcdException} if the call fails. A failed
- * read is retried on other endpoints until it succeeds or its timeout expires. A write is retried
- * only if it was certainly not applied. If that is unknown, the write fails with an {@link
- * OutcomeUnknownException}. The safe way to have such a write retried is {@link
- * CallSettings#isExactlyOnce}, with which etcd applies the write at most once. {@link
- * CallSettings#isIdempotent} also allows the retry, but the write may then be applied twice.
- * Interrupting the calling thread cancels the call.
+ * <p>Every method that contacts etcd throws an {@link EtcdException} if the call fails.
+ * Interrupting the calling thread cancels the call. An empty key causes an {@link
+ * IllegalArgumentException}.
  *
- * <p>A key must have at least one byte; an empty key causes an {@link IllegalArgumentException}.
+ * <h2>Retries</h2>
+ *
+ * <p>If a member fails, the client retries a read on other members until the call's timeout
+ * expires, which is after 10 seconds by default. You do not need a retry loop around reads.
+ *
+ * <p>By default, the client retries a write only if etcd has certainly not applied it. If the write
+ * was sent but no definite answer arrived, the call throws an {@link OutcomeUnknownException}: etcd
+ * may have applied the write, or may still apply it.
+ *
+ * <p><b>The safe way to retry such a write is {@code exactlyOnce}.</b> The client then retries
+ * puts, deletes and transactions as it does reads, and etcd still applies each of them at most
+ * once. Call {@code exactlyOnce()} on the builder to turn this on for all writes, or use {@code
+ * kv.with(call -> call.exactlyOnce(true))} for some of them. Each exactly-once write also updates a
+ * small helper key, called a <em>slot</em>, from which a retry can tell whether an earlier attempt
+ * was applied. The outcome can still be unknown in rare cases, for example if the cluster has no
+ * quorum until the timeout. See {@link CallSettings#isExactlyOnce}.
+ *
+ * <p>{@code kv.with(call -> call.idempotent(true))} also makes the client retry writes, but etcd
+ * may then apply a write twice. See {@link CallSettings#isIdempotent}.
  */
 public class KvClient {
   private final Calls calls;
   private final Namespace namespace;
   private final Guards guards;
-  private final AsyncKvClient direct; // completes on I/O threads: only for Blocking.await
+  // Its futures complete on I/O threads, so they must only be passed to Blocking.await.
+  private final AsyncKvClient direct;
   private final AsyncKvClient async;
 
   KvClient(Calls calls, Namespace namespace, Guards guards) {
@@ -83,17 +99,27 @@ public class KvClient {
     this.async = new AsyncKvClient(calls.async(), namespace, guards);
   }
 
-  /** Returns a client that uses {@code connection}. The caller closes the connection. */
+  /**
+   * Returns a client that uses {@code connection}. The client does not need to be closed, but the
+   * caller remains responsible for closing the connection.
+   */
   public static KvClient over(Connection connection) {
     return new KvClient(Calls.over(connection), Namespace.ROOT, Guards.NONE);
   }
 
-  /** Returns a client with changed call settings; {@code changes} receives the current ones. */
+  /**
+   * Returns a copy of this client with some call settings changed, as in {@code kv.with(call ->
+   * call.timeout(Duration.ofSeconds(3)))}. Settings that {@code changes} does not set keep their
+   * current values. This client itself is not modified.
+   */
   public KvClient with(Consumer<CallSettings.Builder> changes) {
     return with(calls.settings().with(changes));
   }
 
-  /** Returns a client with these call settings in place of all current ones. */
+  /**
+   * Returns a copy of this client in which {@code settings} replaces all call settings. This client
+   * itself is not modified.
+   */
   public KvClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
     return new KvClient(calls.with(settings), namespace, guards);
@@ -105,14 +131,18 @@ public class KvClient {
   }
 
   /**
-   * Returns the executor on which this client calls listeners. It passes tasks to that of the
-   * {@link #settings}, but never rejects one, and never runs one on the submitting thread.
+   * Returns the executor on which this client calls listeners. The returned executor delegates to
+   * the executor from the {@link #settings}, but it never rejects a task, and never runs a task on
+   * the thread that submitted it.
    */
   public Executor executor() {
     return calls.executor();
   }
 
-  /** Returns a client with the same operations that does not block. */
+  /**
+   * Returns the asynchronous form of this client, whose methods return futures. It has the same
+   * call settings, namespace and guards.
+   */
   public AsyncKvClient async() {
     return async;
   }
@@ -138,7 +168,7 @@ public class KvClient {
   /**
    * Reads one key with options, such as a revision. Returns empty if the key does not exist.
    *
-   * @throws IllegalArgumentException if the options request only a count
+   * @throws IllegalArgumentException if the options set {@code countOnly}
    */
   public Optional<KeyValue> get(Bytes key, Consumer<GetOptions> options) {
     return Blocking.await(direct.get(key, options));
@@ -149,17 +179,27 @@ public class KvClient {
     return Blocking.await(direct.getWithHeader(key));
   }
 
-  /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
+  /**
+   * Reads one key like {@link #get(Bytes)}, and also returns the response header. The header
+   * contains the store's revision at the time of the read, even if the key does not exist. Start a
+   * watch at the next revision to receive all later changes.
+   */
   public GetResult getWithHeader(Bytes key) {
     return Blocking.await(direct.getWithHeader(key));
   }
 
-  /** Reads all keys in a range. For large ranges see {@link #scan(KeyRange)}. */
+  /**
+   * Reads all keys in a range with a single request. For a large range, use {@link
+   * #scan(KeyRange)}, which reads page by page.
+   */
   public RangeResult get(KeyRange range) {
     return Blocking.await(direct.get(range));
   }
 
-  /** Reads a range with options, such as a limit and the key after which a page begins. */
+  /**
+   * Reads a range with options, such as a sort order, or {@link GetOptions#limit} and {@link
+   * GetOptions#after(Bytes)} for pagination.
+   */
   public RangeResult get(KeyRange range, Consumer<GetOptions> options) {
     return Blocking.await(direct.get(range, options));
   }
@@ -169,7 +209,10 @@ public class KvClient {
     return Blocking.await(direct.put(key, value));
   }
 
-  /** Writes a key. */
+  /**
+   * Creates or overwrites a key. If the key was attached to a lease, it is detached, and so no
+   * longer expires.
+   */
   public PutResult put(Bytes key, Bytes value) {
     return Blocking.await(direct.put(key, value));
   }
@@ -180,7 +223,7 @@ public class KvClient {
   }
 
   /**
-   * Writes a key with options, such as a lease or a time to live.
+   * Writes a key with options, such as a lease or a time to live (TTL).
    *
    * @throws IllegalArgumentException if the key is empty
    */
@@ -238,7 +281,7 @@ public class KvClient {
     return delete(KeyRange.key(key), options);
   }
 
-  /** Deletes all keys in a range. */
+  /** Deletes all keys in a range atomically. */
   public DeleteResult delete(KeyRange range) {
     return Blocking.await(direct.delete(range));
   }
@@ -258,7 +301,10 @@ public class KvClient {
     return direct.bulk().putAll(entries, Bytes::utf8, options).run();
   }
 
-  /** Writes keys, encoded in UTF-8, with values that {@code codec} encodes. */
+  /**
+   * Writes keys, encoded in UTF-8, with values that {@code codec} encodes; see {@link
+   * #putAll(Iterable, Consumer)}.
+   */
   public <T> BulkResult putAll(Map<String, ? extends T> entries, Codec<T> codec) {
     requireNonNull(entries, "entries");
     requireNonNull(codec, "codec");
@@ -271,17 +317,25 @@ public class KvClient {
   }
 
   /**
-   * Writes any number of keys, in transactions of which a few are in flight. <b>This is not
-   * atomic</b>: others see some keys before the rest, and a failure leaves some written. The keys
-   * of one transaction share a revision. Each transaction has the timeout of this client.
+   * Writes any number of keys. The client splits the entries into transactions, and keeps a few of
+   * them in flight at a time. The keys in one transaction share a revision, and the timeout applies
+   * to each transaction separately.
    *
-   * <p>The entries are read on this thread as they are needed, so they need not fit into memory. A
-   * transaction is sent when it is full or they end. If a key is given twice, its last value wins.
-   * A key that is refused, as for a missing permission or its size, does not stop the others. After
-   * any other failure, no more keys are sent.
+   * <p><b>This operation is not atomic.</b> Other clients can see some of the keys before the rest
+   * have been written, and after a failure some keys may remain written.
    *
-   * @param options for each put, such as a lease; neither {@code prevKv} nor {@code ttl}
-   * @throws BulkException if a key has failed; it says which keys are done
+   * <p>The client iterates over {@code entries} gradually, on the calling thread, so they do not
+   * all have to fit into memory. It sends a transaction when the transaction is full or there are
+   * no more entries. If a key occurs twice, its last value wins.
+   *
+   * <p>If an individual key is rejected, for example because a permission is missing or the value
+   * is too large, the client continues with the other keys. After any other failure, it sends no
+   * more keys.
+   *
+   * @param options the options for every put, such as a lease; {@code prevKv} and {@code ttl} are
+   *     not allowed
+   * @throws BulkException if the write failed for any key; the exception reports which keys were
+   *     written
    */
   public BulkResult putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
@@ -294,10 +348,12 @@ public class KvClient {
   }
 
   /**
-   * Reads any number of keys, in the way of {@link #putAll(Iterable, Consumer)}. Returns those that
-   * exist, in the given order. Each read is linearizable, but <b>together they are no snapshot</b>.
+   * Reads any number of keys. The client splits them into transactions, as {@link #putAll(Iterable,
+   * Consumer)} does. Each read is linearizable, but <b>the result is not a consistent snapshot</b>,
+   * because different keys may be read at different revisions.
    *
-   * @throws BulkException if a key has failed
+   * @return the keys that exist, with their values, in the order in which they were given
+   * @throws BulkException if the read failed for any key
    */
   public Map<Bytes, KeyValue> getAll(Iterable<Bytes> keys) {
     return direct.bulk().getAll(keys, Function.identity()).run();
@@ -309,17 +365,21 @@ public class KvClient {
   }
 
   /**
-   * Deletes any number of keys, in the way of {@link #putAll(Iterable, Consumer)}. <b>This is not
-   * atomic</b>, unlike the delete of a range. Does not fail if a key does not exist.
+   * Deletes any number of keys. The client splits them into transactions, as {@link
+   * #putAll(Iterable, Consumer)} does. Unlike a range delete, <b>this operation is not atomic</b>.
+   * It does not fail if a key does not exist.
    *
-   * @throws BulkException if a key has failed; it says which keys are done
+   * @throws BulkException if the delete failed for any key; the exception reports which keys were
+   *     deleted
    */
   public BulkResult deleteAll(Iterable<Bytes> keys) {
     return direct.bulk().deleteAll(keys, Function.identity()).run();
   }
 
   /**
-   * Runs a transaction.
+   * Runs one of etcd's if-then-else transactions; see {@link Txn}. If a comparison does not hold,
+   * this method does not throw, so check {@link TxnResult#succeeded}. If what you write depends on
+   * what you read, use {@link #transact} instead.
    *
    * @throws IllegalArgumentException if the transaction has neither comparisons nor operations
    */
@@ -328,25 +388,35 @@ public class KvClient {
   }
 
   /**
-   * Runs {@code code} on this thread as a serializable {@link Transaction}, and returns its result.
-   * Its writes are applied together, and only if nothing that it has read has changed. Otherwise it
-   * runs again, so it should have no other effects. If it throws, nothing is written, and this
-   * method throws the same exception. The timeout of this client covers all runs.
+   * Runs {@code code} as one atomic transaction, and returns its result. Use this method for
+   * read-modify-write operations. The code runs on the calling thread, and reads and writes keys
+   * through the {@link Transaction} that it receives. The isolation level is serializable:
+   * transactions behave as if they ran one after another.
    *
-   * <p>The commit has the guards of this client, and is exactly once if its other writes are.
-   * {@link CallSettings#isIdempotent} does not apply.
+   * <p>When the code returns, the client commits all its writes together, unless something that the
+   * code read has changed in the meantime. After such a conflict, the client runs the code again,
+   * <b>so the code should have no other side effects</b>. If the code throws an exception, nothing
+   * is written, and this method throws the same exception. The call timeout covers all runs
+   * together.
    *
-   * @throws OutcomeUnknownException if the commit may have been applied; the code does not run
-   *     again
-   * @throws EtcdException with code {@code TOO_MANY_OPS} if code that writes has read or written
-   *     more keys and ranges than the connection's {@code maxTxnOps}, less one for each guard and
-   *     two for {@code exactlyOnce}
+   * <p>This client's {@linkplain #guardedBy guards} and its {@code exactlyOnce} setting apply to
+   * the commit. The setting {@link CallSettings#isIdempotent idempotent} has no effect on the
+   * commit.
+   *
+   * @throws OutcomeUnknownException if the client cannot tell whether the commit was applied; the
+   *     code is not run again
+   * @throws EtcdException with code {@code TOO_MANY_OPS} if the code has read too many keys and
+   *     ranges, or written too many. The limit is the connection's {@code maxTxnOps}, minus one for
+   *     each guard, and minus two with {@code exactlyOnce}. Code that only reads has no limit.
    */
   public <T extends @Nullable Object> T transact(Function<Transaction, T> code) {
     return transactWithRevision(code).value();
   }
 
-  /** Does the same as {@link #transact}, and also returns the revision of the transaction. */
+  /**
+   * Runs {@code code} like {@link #transact}, and returns the transaction's revision together with
+   * the code's result.
+   */
   public <T extends @Nullable Object> TransactResult<T> transactWithRevision(
       Function<Transaction, T> code) {
     return TransactCall.run(direct.transactScope(), code);
@@ -357,7 +427,10 @@ public class KvClient {
     return putIfAbsent(key, value, LeaseId.NONE);
   }
 
-  /** Writes a key if it does not exist. */
+  /**
+   * Writes a key if it does not exist. If the key already exists, the call does not fail, so check
+   * {@link ConditionalPutResult#succeeded}.
+   */
   public ConditionalPutResult putIfAbsent(Bytes key, Bytes value) {
     return putIfAbsent(key, value, LeaseId.NONE);
   }
@@ -371,10 +444,11 @@ public class KvClient {
   }
 
   /**
-   * Writes a key if it does not exist, and attaches it to {@code lease}, in one transaction. For a
-   * key that only has to expire, use {@link #putIfAbsent(Bytes, Bytes, Consumer)} with a TTL.
+   * Writes a key if it does not exist, and attaches it to {@code lease}. The check and the write
+   * are atomic. If you only need the key to expire, use {@link #putIfAbsent(Bytes, Bytes,
+   * Consumer)} with a TTL instead.
    *
-   * @param lease {@link LeaseId#NONE} for no lease
+   * @param lease the lease for the new key, or {@link LeaseId#NONE} for no lease
    */
   public ConditionalPutResult putIfAbsent(Bytes key, Bytes value, LeaseId lease) {
     return Blocking.await(direct.putIfAbsent(key, value, lease));
@@ -419,29 +493,35 @@ public class KvClient {
   }
 
   /**
-   * Replaces the value of a key if the current value is {@code expected}, in one transaction. The
-   * key keeps its lease. This does not detect a value that was changed and then changed back; to
-   * detect that, compare the revision.
+   * Atomically replaces the value of a key if the current value is {@code expected}. The key keeps
+   * its lease. If the key has another value or does not exist, the call does not fail, so check
+   * {@link ConditionalPutResult#succeeded}.
+   *
+   * <p>This method does not detect a value that was changed and then changed back. To detect that,
+   * use {@link #compareAndSet(Bytes, Revision, Bytes)}.
    */
   public ConditionalPutResult compareAndSet(Bytes key, Bytes expected, Bytes value) {
     return Blocking.await(direct.compareAndSet(key, expected, value));
   }
 
   /**
-   * Writes a key if its mod revision is {@code expected}. The key and the value are encoded in
-   * UTF-8.
+   * Writes a key if its mod revision is {@code expected}; see {@link #compareAndSet(Bytes,
+   * Revision, Bytes)}. The key and the value are encoded in UTF-8.
    *
-   * @param expected {@link Revision#NONE} if the key must not exist
+   * @param expected the mod revision that you have read, or {@link Revision#NONE} if the key must
+   *     not exist
    */
   public ConditionalPutResult compareAndSet(String key, Revision expected, String value) {
     return Blocking.await(direct.compareAndSet(key, expected, value));
   }
 
   /**
-   * Writes a key if its mod revision is {@code expected}, in one transaction. The key keeps its
-   * lease.
+   * Atomically writes a key if its mod revision (the revision of its last change) is {@code
+   * expected}. The key keeps its lease. If the mod revision is different, the call does not fail,
+   * so check {@link ConditionalPutResult#succeeded}.
    *
-   * @param expected {@link Revision#NONE} if the key must not exist
+   * @param expected the mod revision that you have read, or {@link Revision#NONE} if the key must
+   *     not exist
    */
   public ConditionalPutResult compareAndSet(Bytes key, Revision expected, Bytes value) {
     return Blocking.await(direct.compareAndSet(key, expected, value));
@@ -458,6 +538,7 @@ public class KvClient {
    * history was already compacted at this revision or a later one.
    *
    * @throws IllegalArgumentException if the revision is {@link Revision#NONE}
+   * @throws UnsupportedOperationException if this client has {@linkplain #guardedBy guards}
    */
   public CompactResult compact(Revision revision, Consumer<CompactOptions> options) {
     return Blocking.await(direct.compact(revision, options));
@@ -469,9 +550,12 @@ public class KvClient {
   }
 
   /**
-   * Reads a large range page by page. All pages are read at the same revision: the one in {@code
-   * options} or, by default, the newest one. This method reads the first page. Each page is a
-   * separate call with its own timeout.
+   * Reads a large range page by page. This method reads the first page, and the returned {@link
+   * Scan} reads the other pages as you iterate over it. Each page is a separate call with its own
+   * timeout.
+   *
+   * <p>All pages are read at the same revision, so they form a consistent snapshot. By default,
+   * that is the newest revision at the start of the scan.
    */
   public Scan scan(KeyRange range, Consumer<ScanOptions> options) {
     return new Scan(Blocking.await(direct.scan(range, options)));
@@ -536,17 +620,20 @@ public class KvClient {
   }
 
   /**
-   * Notifies {@code listener} of every change in a range. The watch starts at the revision in
-   * {@code options} or, by default, now: it delivers all writes that are made after this method
-   * returns. If the connection to an endpoint breaks, the watch resumes on another one, and it
-   * delivers each change exactly once; see {@link Watch}. It leaves out the slots of exactly-once
-   * writes, unless the range lies inside the connection's {@code slotPrefix}.
+   * Notifies {@code listener} of every change in a range. By default, the watch starts at the
+   * current revision, so it delivers all writes that are made after this method returns. You can
+   * set another start revision in {@code options}. If the connection to a member breaks, the watch
+   * resumes on another member, without losing or repeating a change; see {@link Watch}.
    *
-   * <p>Blocks until a server has created the watch. The listener may be called before this method
-   * returns. The watch does not keep the JVM running: all threads of the client are daemon threads.
+   * <p>The watch skips the helper keys of exactly-once writes, which are under the connection's
+   * {@code slotPrefix}, unless the whole range lies inside that prefix.
    *
-   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if that takes longer than the timeout
-   *     of this client, or with another code if the server refuses the watch
+   * <p>This method blocks until etcd has created the watch. The listener may be called before this
+   * method returns. A watch does not keep the JVM running, because all of the client's threads are
+   * daemon threads.
+   *
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the watch is not created within
+   *     the call timeout, or with another code if etcd rejects the watch
    */
   public Watch watch(KeyRange range, Consumer<WatchOptions> options, WatchListener listener) {
     return Blocking.await(direct.watch(range, options, listener));
@@ -558,11 +645,12 @@ public class KvClient {
   }
 
   /**
-   * Watches a range and returns the changes as an iterator, for a thread that blocks until the next
-   * ones. Otherwise it works like {@link #watch(KeyRange, Consumer, WatchListener)}. The caller
-   * closes the iterator.
+   * Watches a range, and returns the changes as a blocking iterator instead of passing them to a
+   * listener. In all other respects, the watch works like {@link #watch(KeyRange, Consumer,
+   * WatchListener)}. Close the iterator when you no longer need it.
    *
-   * @throws EtcdException as for the method with a listener
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the watch is not created within
+   *     the call timeout, or with another code if etcd rejects the watch
    */
   public WatchIterator watchIterator(KeyRange range, Consumer<WatchOptions> options) {
     requireNonNull(range, "range");
@@ -578,31 +666,36 @@ public class KvClient {
   }
 
   /**
-   * Returns a publisher of the changes in a range. Each subscriber gets a watch of its own, which
-   * works like {@link #watch(KeyRange, Consumer, WatchListener)} until the subscription is
-   * cancelled. Neither this method nor {@code subscribe} blocks.
+   * Returns a reactive-streams publisher of the changes in a range. Each subscriber gets its own
+   * watch, which works like {@link #watch(KeyRange, Consumer, WatchListener)} until the
+   * subscription is cancelled. Neither this method nor {@code subscribe} blocks.
    *
-   * <p>By default a watch begins when a server has created it, which may be after {@code
-   * onSubscribe}. To miss no write, set {@link WatchOptions#currentFirst()} or a start revision.
+   * <p>By default, a watch starts when etcd has created it, which may be after {@code onSubscribe}
+   * has been called. To make sure that you miss no write, set {@link WatchOptions#currentFirst()}
+   * or a start revision.
    *
-   * <p>Demand is counted in batches. A subscriber without demand holds no thread: batches wait in
-   * the watch's buffer and, when that is full, on the server. Subscribers are called on the
-   * executor of this client. If one throws, that is logged, and its subscription is cancelled.
+   * <p>Demand is counted in batches, not in events. While a subscriber has no demand, no thread is
+   * blocked: batches wait in the watch's buffer and, once that is full, on the server. Subscribers
+   * are called on this client's executor. If a subscriber throws an exception, the client logs the
+   * exception and cancels the subscription.
    *
-   * <p>The publisher never completes. {@code onError} receives an {@link EtcdException} if the
-   * watch is refused or not created within the timeout of this client. If the watch ends later, as
-   * when the connection is closed, it receives a {@link
-   * dev.rondo.etcd.kv.watch.WatchEndedException} after the buffered batches.
+   * <p>The publisher never calls {@code onComplete}. If etcd rejects the watch, or the watch is not
+   * created within the call timeout, {@code onError} receives an {@link EtcdException}. If the
+   * watch ends later, for example because the connection is closed, the subscriber first gets the
+   * buffered batches, and then {@code onError} receives a {@link
+   * dev.rondo.etcd.kv.watch.WatchEndedException}.
    */
   public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
     return direct.watchPublisher(range, options);
   }
 
   /**
-   * Returns a view of the keys under a prefix, whose values {@code codec} converts. It has the
-   * settings, the namespace and the guards of this client. Making it costs no request.
+   * Returns a typed view of the keys under a prefix, which uses {@code codec} to encode and decode
+   * their values. The view has this client's call settings, namespace and guards. Creating a view
+   * does not contact etcd.
    *
-   * @param prefix not empty; no separator is added, so it should end with one, such as {@code /}
+   * @param prefix must not be empty. It should end with a separator such as {@code /}, because the
+   *     client does not add one.
    */
   public <T> TypedKv<T> typed(String prefix, Codec<T> codec) {
     return new TypedKv<>(this, direct().typedKeys(prefix, codec));
@@ -618,17 +711,20 @@ public class KvClient {
   }
 
   /**
-   * Returns a client for the keys that begin with {@code prefix}. The client adds the prefix to
-   * keys and ranges in requests, including those of transactions and watches, and removes it from
-   * keys in responses. Ranges cannot reach keys outside the namespace: {@link KeyRange#all} and
-   * {@link KeyRange#from} end at its last key. The namespace of a namespace has both prefixes.
+   * Returns a client for the keys that begin with {@code prefix}. The returned client adds the
+   * prefix to every key and range that it sends, including those in transactions and watches, and
+   * removes the prefix from every key in a result. If you nest one namespace inside another, both
+   * prefixes apply.
    *
-   * <p>The key that equals the prefix is not part of the namespace, because its name would be
-   * empty. {@link #compact} still affects the whole cluster.
+   * <p>A range cannot reach keys outside the namespace: even {@link KeyRange#all} and {@link
+   * KeyRange#from} stop at the end of the namespace. The key that equals the prefix is not part of
+   * the namespace, because its name would be empty. {@link #compact} still affects the whole
+   * cluster.
    *
-   * @param prefix at least one byte; no separator is added, so the prefix should end with one. If
-   *     it ends with a letter or digit, the first delete of a range that may include keys of a
-   *     longer prefix logs a warning
+   * @param prefix must not be empty. It should end with a separator such as {@code /}, because the
+   *     client does not add one. If the prefix ends with a letter or digit, a range delete can also
+   *     delete the keys of a namespace with a longer prefix, and the client logs a warning for the
+   *     first such delete.
    */
   public KvClient namespace(Bytes prefix) {
     requireNonNull(prefix, "prefix");
@@ -636,23 +732,28 @@ public class KvClient {
   }
 
   /**
-   * Returns a client whose writes are applied only while all {@code conditions} hold. Each write is
-   * a transaction with them, so nothing can change in between. If a condition does not hold, the
-   * write is not applied, and fails with {@code GUARD_FAILED}. Reads are not affected.
+   * Returns a client whose writes are applied only if all {@code conditions} hold. These conditions
+   * are called <em>guards</em>. The client sends each write as a transaction that includes the
+   * guards, so the check and the write are atomic. If a guard does not hold, the write is not
+   * applied, and fails with {@code GUARD_FAILED}. Reads are not affected.
    *
    * <pre>{@code
    * KvClient asOwner = kv.guardedBy(Compare.value("owner").isEqualTo("me"));
    * asOwner.put("orders/17", "paid");
    * }</pre>
    *
-   * <p>The conditions are added to those of this client. {@link #compact} is not supported.
+   * <p>If this client already has guards, the returned client has both the old and the new ones. A
+   * guarded client does not support {@link #compact}.
    *
-   * <p>By default, etcd allows a transaction 128 comparisons, and 128 operations in each branch.
-   * Each condition lowers these limits by one: with one condition, 127 operations in each branch
-   * succeed, and 128 in either fail with {@code TOO_MANY_OPS}. A transaction with neither
-   * comparisons nor nested transactions keeps all 128 operations. If the server's {@code
-   * --max-txn-ops} is below 128, the operations of {@code orElse} share that limit with those of
-   * {@code then}, and with the comparisons.
+   * <p>Guards count towards etcd's limit on the size of a transaction, which by default is 128
+   * comparisons, and 128 operations in each branch. Each guard lowers these limits by one. For
+   * example, with one guard each branch may have 127 operations, and a branch with 128 fails with
+   * {@code TOO_MANY_OPS}. A transaction that has neither comparisons nor nested transactions may
+   * still have 128 operations.
+   *
+   * <p>If etcd's {@code --max-txn-ops} is lower than 128, set {@code maxTxnOps} on the builder to
+   * match. Otherwise the operations in {@code orElse} have to share etcd's limit with the
+   * operations in {@code then} and with the comparisons.
    */
   public KvClient guardedBy(Compare... conditions) {
     return new KvClient(
@@ -660,28 +761,33 @@ public class KvClient {
   }
 
   /**
-   * Returns whether a write has failed with {@code GUARD_FAILED}: one of this client, or of another
-   * that comes from the same last call of {@link #guardedBy}. So whoever hands out a guarded client
-   * can learn what its users have seen.
+   * Returns whether any write has failed with {@code GUARD_FAILED}. If you pass a guarded client to
+   * other code, this tells you whether that code has run into a failed guard.
+   *
+   * <p>The flag is shared by the client that {@link #guardedBy} returned and by all clients that
+   * are derived from it with {@code with}, {@code namespace} or {@code async}. Another call of
+   * {@code guardedBy} returns a client with a new flag.
    */
   public boolean hasGuardFailed() {
     return guards.hasFailed().get();
   }
 
-  /** Keeps a local copy of a range; see {@link #cache(KeyRange, Consumer)}. */
+  /** Opens a local cache of a range; see {@link #cache(KeyRange, Consumer)}. */
   public KeyCache cache(KeyRange range) {
     return cache(range, options -> {});
   }
 
   /**
-   * Keeps a local copy of a range, which is read without calls to the cluster; see {@link
-   * KeyCache}. Blocks until the whole range has been read and is watched. The caller closes the
-   * cache. Like a watch, it leaves out the slots of exactly-once writes.
+   * Opens a local cache of a range. A watch keeps the cache up to date, so you can read the keys
+   * without contacting etcd; see {@link KeyCache}. This method blocks until the whole range has
+   * been loaded and is being watched. Close the cache when you no longer need it.
+   *
+   * <p>Like a watch, the cache skips the helper keys of exactly-once writes.
    *
    * @param options sets the maximum size of the cache
-   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if that takes longer than the timeout
-   *     of this client, which covers all pages together, or with another code if a server refuses
-   *     it
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the cache is not ready within the
+   *     call timeout, which covers all pages together, or with another code if etcd rejects the
+   *     read or the watch
    * @throws dev.rondo.etcd.kv.cache.CacheEndedException if the range exceeds the maximum size
    */
   public KeyCache cache(KeyRange range, Consumer<CacheOptions> options) {
@@ -693,21 +799,21 @@ public class KvClient {
   }
 
   /**
-   * Returns the status of all open watches of the connection, for monitoring. That includes the
-   * watches of other namespaces, and those behind caches, locks, elections and groups. Makes no
-   * call and does not block.
+   * Returns the status of all open watches on this client's connection, for monitoring. The list
+   * includes watches in other namespaces, and the watches that caches, locks, leader elections and
+   * groups use internally. This method does not contact etcd and does not block.
    *
-   * @return an immutable snapshot, the oldest watch first
+   * @return an immutable snapshot, with the oldest watch first
    */
   public List<WatchStatus> watches() {
     return WatchRegistry.of(calls).list();
   }
 
   /**
-   * Returns the status of all open caches of the connection, in any namespace, for monitoring.
-   * Makes no call and does not block.
+   * Returns the status of all open caches on this client's connection, for monitoring. The list
+   * includes caches in other namespaces. This method does not contact etcd and does not block.
    *
-   * @return an immutable snapshot, the oldest cache first
+   * @return an immutable snapshot, with the oldest cache first
    */
   public List<CacheStatus> caches() {
     return CacheRegistry.of(calls).list();

@@ -5,8 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of the first delete over a connection that may reach into other namespaces. Such a delete
- * is not refused, because prefixes of equal length need no separator.
+ * Logs a warning, once for each connection, when a range delete may also delete keys of other
+ * namespaces because the namespace prefix does not end with a separator. The client does not reject
+ * such a delete, because prefixes that all have the same length are safe without a separator.
  */
 final class MissingSeparatorWarning {
   private static final Logger log = LoggerFactory.getLogger(MissingSeparatorWarning.class);
@@ -23,7 +24,10 @@ final class MissingSeparatorWarning {
     }
   }
 
-  /** Returns the line of the application. The prefix is part of a key, so it is not logged. */
+  /**
+   * Returns the place in the application's code that made the call. The warning shows this instead
+   * of the prefix, because the prefix is part of a key, and keys are not logged.
+   */
   private static String caller() {
     return StackWalker.getInstance()
         .walk(frames -> frames.filter(frame -> isOfApplication(frame.getClassName())).findFirst())

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * An operation of a transaction. Immutable.
+ * One operation in a {@link Txn}: a get, a put, a delete or a nested transaction. Immutable.
  *
  * <pre>{@code
  * import static dev.rondo.etcd.kv.Op.get;
@@ -28,10 +28,10 @@ import java.util.function.Consumer;
  * kv.txn(Txn.of(put("a", "1"), get("b")));
  * }</pre>
  *
- * <p>A get sees the changes of earlier operations in the same transaction. A transaction must not
- * write a key more than once; otherwise it fails with {@code DUPLICATE_KEY}.
+ * <p>A get sees the changes that earlier operations in the same transaction have made. A
+ * transaction that writes the same key more than once fails with {@code DUPLICATE_KEY}.
  *
- * <p>Operations are equal if they have the same kind, keys, value and options.
+ * <p>Two operations are equal if they have the same kind, keys, value and options.
  */
 public final class Op {
   /** What an operation does. */
@@ -171,13 +171,13 @@ public final class Op {
   }
 
   /**
-   * Runs a nested transaction. Its comparisons see the store as it was before the outer
-   * transaction.
+   * Runs a nested transaction. Its comparisons see the store as it was before the outer transaction
+   * began, so they do not see the outer transaction's writes.
    *
-   * <p>protobuf cannot read the response if more than 48 transactions are nested in each other.
-   * Such a call ends with an unknown outcome.
+   * <p>Do not nest transactions more than 48 levels deep. The protobuf library cannot parse the
+   * response to such a transaction, so the call fails with an unknown outcome.
    *
-   * @throws IllegalArgumentException if it has neither comparisons nor operations
+   * @throws IllegalArgumentException if {@code txn} has neither comparisons nor operations
    */
   public static Op txn(Txn txn) {
     requireNonNull(txn, "txn");
@@ -191,8 +191,9 @@ public final class Op {
   }
 
   /**
-   * Returns the keys as they were given, without the prefix of a namespace. A single key is the
-   * {@link KeyRange#start}. Empty for a nested transaction.
+   * Returns the key or range of this operation as it was passed to the factory method, without any
+   * namespace prefix. For a single key, {@link KeyRange#start} returns the key. The result is empty
+   * for a nested transaction.
    */
   public Optional<KeyRange> range() {
     return arguments.keys();
@@ -203,12 +204,18 @@ public final class Op {
     return asPut().map(PutArguments::value);
   }
 
-  /** Returns the lease that a put was given; otherwise {@link LeaseId#NONE}. */
+  /**
+   * Returns the {@linkplain PutOptions#lease lease} of a put. Returns {@link LeaseId#NONE} if that
+   * option is not set, or if this operation is not a put.
+   */
   public LeaseId lease() {
     return asPut().map(put -> LeaseId.of(put.options().request().getLease())).orElse(LeaseId.NONE);
   }
 
-  /** Returns the {@linkplain PutOptions#ttl time to live} of a put, in whole seconds. */
+  /**
+   * Returns the {@linkplain PutOptions#ttl time to live} of a put, rounded up to whole seconds.
+   * Empty if that option is not set, or if this operation is not a put.
+   */
   public Optional<Duration> ttl() {
     return asPut()
         .map(put -> put.options().ttlSeconds())
@@ -225,7 +232,7 @@ public final class Op {
     return arguments instanceof PutArguments put ? Optional.of(put) : Optional.empty();
   }
 
-  /** Returns the message for this operation. */
+  /** Returns the protobuf message for this operation. */
   RequestOp message(Requests requests, TtlLeases leases) {
     return arguments.message(requests, leases).build();
   }

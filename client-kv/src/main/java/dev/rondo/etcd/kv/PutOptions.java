@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * kv.put("members/a", "10.0.0.1", put -> put.lease(lease));
  * kv.put("codes/17", "4711", put -> put.ttl(Duration.ofMinutes(5)));
  * }</pre>
+ *
+ * <p>Set the options in the lambda that you pass to {@code put}. This object is not thread-safe,
+ * and must not be used after the lambda has returned.
  */
 public final class PutOptions {
   private final PutRequest.Builder request = PutRequest.newBuilder();
@@ -27,10 +30,10 @@ public final class PutOptions {
   private PutOptions() {}
 
   /**
-   * The options that a lambda has set.
+   * An immutable copy of the options that the application's lambda has set.
    *
-   * @param request has no key and no value
-   * @param ttlSeconds 0 for none
+   * @param request a request that has the options, but no key or value yet
+   * @param ttlSeconds the TTL; 0 if none was set
    */
   record ChosenPut(PutRequest request, long ttlSeconds) {
     List<String> describe() {
@@ -98,29 +101,34 @@ public final class PutOptions {
   }
 
   /**
-   * Lets the key expire after this time. The call grants a lease that nobody renews, and then
-   * writes the key with it: two requests within the one timeout, which are never batched. The time
-   * counts from the grant, and a new leader starts it anew.
+   * Makes the key expire after the given time to live (TTL). The call grants a new lease that
+   * nobody renews, and then writes the key with that lease. These two requests share the call's
+   * timeout, and are never batched. The TTL counts from the grant. The key may live longer than its
+   * TTL, because a newly elected etcd leader restarts the TTL of every lease.
    *
-   * <p>If the grant fails, nothing is written. If the write is certainly not applied, the lease is
-   * revoked in the background. After an unknown outcome it stays, so the key expires in time if it
-   * was written. A write that arrives after the expiry fails with {@code LEASE_NOT_FOUND}.
+   * <p>If the grant fails, nothing is written. If the write fails and has certainly not been
+   * applied, the client revokes the lease in the background. If the write's outcome is unknown, the
+   * client leaves the lease alone, so that the key, if it was written, expires after its TTL. A
+   * write that reaches etcd after the lease has expired fails with {@code LEASE_NOT_FOUND}.
    *
-   * <p>When the same client writes the key again with this option, it revokes the former lease
-   * within 10 seconds, unless that has other keys by then.
+   * <p>If the same client later writes the key with this option again, it revokes the key's
+   * previous lease within 10 seconds, unless other keys are attached to that lease by then.
    *
-   * <p>The puts of one transaction that have the same time share a lease, which is revoked if none
-   * of them runs. {@code putAll} refuses this option. It cannot be combined with {@link #lease} or
-   * {@link #ignoreLease()}.
+   * <p>In a transaction, all puts with the same TTL share one lease. The client revokes that lease
+   * if none of those puts is executed.
    *
-   * @param ttl at least one second; rounded up to whole seconds, and the server may choose more
+   * <p>This option cannot be combined with {@link #lease} or {@link #ignoreLease()}, and {@code
+   * putAll} rejects it.
+   *
+   * @param ttl at least one second. It is rounded up to whole seconds, and etcd may grant a longer
+   *     TTL.
    */
   public PutOptions ttl(Duration ttl) {
     ttlSeconds = Ttls.seconds(ttl);
     return this;
   }
 
-  /** Requests the previous key and value: {@link PutResult#previous}. */
+  /** Makes the call return the key's previous value in {@link PutResult#previous}. */
   public PutOptions prevKv() {
     return prevKv(true);
   }
@@ -147,8 +155,8 @@ public final class PutOptions {
   }
 
   /**
-   * Keeps the current lease of the key, so no other one may be given. The call fails with {@code
-   * KEY_NOT_FOUND} if the key does not exist.
+   * Keeps the key attached to its current lease. This option cannot be combined with {@link #lease}
+   * or {@link #ttl}. The call fails with {@code KEY_NOT_FOUND} if the key does not exist.
    */
   public PutOptions ignoreLease() {
     return ignoreLease(true);

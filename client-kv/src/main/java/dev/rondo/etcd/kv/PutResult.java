@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * The result of writing a key.
  *
- * @param header the response header; its revision is the new mod revision of the key
- * @param previous the key before the write; empty if it did not exist or was not requested
+ * @param header the response header; its revision is the key's new mod revision
+ * @param previous the key and its value before the write; empty if the key did not exist, or if
+ *     {@link PutOptions#prevKv()} was not set
  */
 public record PutResult(ResponseHeader header, Optional<KeyValue> previous) implements OpResult {}

@@ -8,13 +8,14 @@ import java.util.List;
  * The result of reading a range.
  *
  * @param header the response header
- * @param kvs the keys, up to the limit
- * @param count the number of keys in the range, regardless of the limit and of revision bounds
- * @param more whether the limit omitted keys
+ * @param kvs the keys with their values; at most as many as the {@linkplain GetOptions#limit limit}
+ *     allows
+ * @param count the total number of keys in the range, ignoring the limit and any revision filters
+ * @param more whether some keys were left out because of the limit
  */
 public record RangeResult(ResponseHeader header, List<KeyValue> kvs, long count, boolean more)
     implements OpResult {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public RangeResult {
     kvs = List.copyOf(kvs);
   }

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Makes the messages of calls and of operations in transactions, and adds the prefix of the
- * namespace to their keys.
+ * Builds the protobuf requests for single calls and for the operations in a transaction, and adds
+ * the namespace prefix to their keys.
  */
 final class Requests {
   private final Calls calls;
@@ -53,17 +53,21 @@ final class Requests {
   }
 
   /**
-   * Returns a request for an interval that ends where it starts. It lies in the range, so it needs
-   * no other permission.
+   * Returns a request for an empty interval, for when no key of {@code range} comes after the
+   * pagination cursor. The interval starts and ends at the start of {@code range}, so the user
+   * needs no additional permission to read it.
    */
   private RangeRequest.Builder noKeys(KeyRange range) {
     Bytes start = namespace.addPrefix(range.start());
-    // As an end, one zero byte would mean all keys.
+    // Avoid a single zero byte as the range end, which etcd takes to mean "no upper bound".
     Bytes bound = start.equals(KeyRange.all().end()) ? start.append(start) : start;
     return RangeRequest.newBuilder().setKey(Wire.bytes(bound)).setRangeEnd(Wire.bytes(bound));
   }
 
-  /** Returns leases for the puts of one call that have a time to live. */
+  /**
+   * Returns an empty {@link TtlLeases}, which collects the leases that one call needs for its puts
+   * with the {@code ttl} option.
+   */
   TtlLeases newLeases() {
     return new TtlLeases(() -> calls.scheduler().uniqueId());
   }
@@ -84,7 +88,10 @@ final class Requests {
         .build();
   }
 
-  /** Checks a key to put. In a namespace, etcd would not notice that it is empty. */
+  /**
+   * Rejects an empty key. etcd cannot do this check in a namespace, because the key is no longer
+   * empty once the prefix has been added.
+   */
   static void requireNotEmpty(Bytes key) {
     if (requireNonNull(key, "key").isEmpty()) {
       throw new IllegalArgumentException("a key must not be empty");

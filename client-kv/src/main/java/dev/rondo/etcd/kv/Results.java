@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts response messages to results, and removes the prefix of the namespace from keys. */
+/**
+ * Converts protobuf responses to the public result types, and removes the namespace prefix from
+ * their keys.
+ */
 final class Results {
   private static final String TXN = "txn";
 
@@ -108,7 +111,10 @@ final class Results {
     };
   }
 
-  /** In the headers inside a transaction's response, etcd sets only the revision. */
+  /**
+   * Returns a complete header for one operation of a transaction. etcd sets only the revision in
+   * the headers of individual operations, so the other fields come from the transaction's header.
+   */
   private static ResponseHeader inner(
       ResponseHeader outer, dev.rondo.etcd.wire.ResponseHeader inner) {
     Revision revision = Wire.revision(inner.getRevision());
@@ -118,7 +124,8 @@ final class Results {
   }
 
   /**
-   * Converts the response to a transaction that puts one key or, if its condition fails, reads it.
+   * Converts the response to a conditional put, which is a transaction that writes a key if its
+   * condition holds, and otherwise reads that key.
    */
   ConditionalPutResult conditionalPut(TxnResponse response) {
     ResponseHeader header = Wire.header(response.getHeader());

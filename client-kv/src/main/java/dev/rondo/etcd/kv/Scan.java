@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The keys of a large range at one revision, in key order; see {@link KvClient#scan}. The first
- * page is read when the scan is created, and every other page when the iteration reaches it. A scan
- * need not be closed and can be iterated more than once.
+ * An iterable over a large range of keys, as returned by {@link KvClient#scan}. It returns the keys
+ * in key order, and reads all of them at the same revision. The first page is read when the scan is
+ * created, and each further page when the iteration reaches it.
  *
  * <pre>{@code
  * Scan orders = kv.scan(KeyRange.prefix("orders/"));
@@ -25,6 +25,9 @@ import java.util.stream.StreamSupport;
  *
  * <p>The iteration throws an {@link dev.rondo.etcd.api.EtcdException} if a page cannot be read. The
  * code is {@code COMPACTED} if the revision has been compacted since the scan started.
+ *
+ * <p>A scan is immutable, does not need to be closed, and can be iterated more than once. Its
+ * iterators are not thread-safe.
  */
 public final class Scan implements Iterable<KeyValue> {
   private final ScanPage first;

@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.Revision;
 
-/** Options for reading a large range page by page. */
+/**
+ * Options for {@link KvClient#scan}, which reads a large range page by page. Set them in the lambda
+ * that you pass to that method, and do not use this object after the lambda has returned.
+ */
 public final class ScanOptions {
   int pageSize = Integer.MAX_VALUE;
   boolean isKeysOnly;
@@ -13,9 +16,10 @@ public final class ScanOptions {
   ScanOptions() {}
 
   /**
-   * Sets the maximum number of keys in a page. By default, a page is as large as arrives in a
-   * quarter of a second, up to about 8 MiB, or less in a small heap. Small pages make a scan slow:
-   * for each of them, etcd counts all keys that are left.
+   * Sets the maximum number of keys in a page. By default, the client adapts the page size so that
+   * transferring a page takes about 250 ms, up to about 8 MiB per page, or less if the heap is
+   * small. Small pages make a scan slow, because etcd counts all remaining keys in the range for
+   * each page.
    *
    * @param pageSize at least 1
    */
@@ -27,7 +31,7 @@ public final class ScanOptions {
     return this;
   }
 
-  /** Omits the values. Servers from etcd 3.7 on also omit the leases. */
+  /** Returns the keys without their values. etcd 3.7 and later also omit the lease IDs. */
   public ScanOptions keysOnly() {
     return keysOnly(true);
   }
@@ -39,9 +43,10 @@ public final class ScanOptions {
   }
 
   /**
-   * Reads the store at this revision.
+   * Reads the keys as they were at the given revision.
    *
-   * @param revision {@link Revision#NONE}, the default, for the newest at the start of the scan
+   * @param revision the revision to read at; the default, {@link Revision#NONE}, means the newest
+   *     revision at the start of the scan
    */
   public ScanOptions revision(Revision revision) {
     this.revision = requireNonNull(revision, "revision");

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A page of a large range; see {@link AsyncKvClient#scan}. Immutable: the next page can be read
- * from any page, any number of times.
+ * One page of an asynchronous scan over a large range; see {@link AsyncKvClient#scan}. A page is
+ * immutable, so you can call {@link #next} on it more than once, for example after a failure.
  *
  * <p>All pages of a scan are read at the same {@link #revision}, so later writes are not visible.
  * If that revision is compacted before the last page is read, the scan fails with {@code

@@ -4,11 +4,13 @@ package dev.rondo.etcd.kv;
 public enum SortTarget {
   /** The key, compared by unsigned bytes. */
   KEY,
-  /** The version: how often the key was written since its creation. */
+  /**
+   * The version, which is the number of times that the key has been written since it was created.
+   */
   VERSION,
-  /** The create revision. */
+  /** The create revision, which is the revision at which the key was created. */
   CREATE,
-  /** The mod revision. */
+  /** The mod revision, which is the revision of the key's last change. */
   MOD,
   /** The value, compared by unsigned bytes. */
   VALUE

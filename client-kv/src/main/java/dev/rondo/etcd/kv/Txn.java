@@ -6,39 +6,50 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable transaction. If all comparisons hold, it runs one list of operations, otherwise the
- * other one. All changes get the same revision. {@link #then} and {@link #orElse} return a new
- * transaction.
+ * An etcd transaction: an atomic if-then-else over keys, which you run with {@link KvClient#txn}.
+ * If all comparisons hold, etcd runs the operations in {@link #then}, and otherwise the operations
+ * in {@link #orElse}. All changes that a transaction makes get the same revision.
  *
  * <pre>{@code
  * Txn claim = Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).orElse(Op.get("owner"));
  * TxnResult claimed = kv.txn(claim);
  * }</pre>
  *
- * <p>Transactions without writes are retried like reads, all others like writes. A transaction is
- * linearizable unless all its operations are serializable gets. There is one exception: if it has
- * only comparisons, the member that receives it evaluates them on its local state, which may be
- * stale. Add a get to make such a transaction linearizable.
+ * <p>A {@code Txn} is immutable: {@code then} and {@code orElse} return a new transaction.
  *
- * @param compares the comparisons; an empty list always holds
+ * <p>The client retries a read-only transaction like a read, and any other transaction like a
+ * write; see {@link KvClient}.
+ *
+ * <p>A transaction is linearizable, except in two cases in which the receiving member answers from
+ * its local data, which may be stale:
+ *
+ * <ul>
+ *   <li>All of the transaction's operations are serializable gets.
+ *   <li>The transaction has comparisons, but no operations. Add a get to make it linearizable.
+ * </ul>
+ *
+ * @param compares the comparisons; if there are none, the {@code success} operations always run
  * @param success the operations to run if all comparisons hold
- * @param failure the operations to run if a comparison does not hold
+ * @param failure the operations to run if any comparison does not hold
  */
 public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
-  /** Copies the lists. */
+  /** Creates a transaction with immutable copies of the lists. */
   public Txn {
     compares = List.copyOf(requireNonNull(compares, "compares"));
     success = List.copyOf(requireNonNull(success, "success"));
     failure = List.copyOf(requireNonNull(failure, "failure"));
   }
 
-  /** Returns a transaction with these comparisons and no operations. */
+  /**
+   * Returns a transaction with these comparisons. Add its operations with {@link #then} and {@link
+   * #orElse}.
+   */
   public static Txn when(Compare... compares) {
     requireNonNull(compares, "compares");
     return new Txn(List.of(compares), List.of(), List.of());
   }
 
-  /** Does the same as {@link #when}, whose name is a keyword in Kotlin. */
+  /** An alias of {@link #when} for Kotlin, where {@code when} is a keyword. */
   public static Txn ifAll(Compare... compares) {
     return when(compares);
   }
@@ -49,12 +60,14 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
     return new Txn(List.of(), List.of(ops), List.of());
   }
 
-  /** Adds operations to run if all comparisons hold. */
+  /** Returns a copy of this transaction that also runs {@code ops} if all comparisons hold. */
   public Txn then(Op... ops) {
     return new Txn(compares, joined(success, ops), failure);
   }
 
-  /** Adds operations to run if a comparison does not hold. */
+  /**
+   * Returns a copy of this transaction that also runs {@code ops} if any comparison does not hold.
+   */
   public Txn orElse(Op... ops) {
     return new Txn(compares, success, joined(failure, ops));
   }

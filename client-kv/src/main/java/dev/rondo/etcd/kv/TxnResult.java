@@ -4,24 +4,26 @@ import dev.rondo.etcd.api.ResponseHeader;
 import java.util.List;
 
 /**
- * The result of a transaction.
+ * The result of a transaction: which branch ran, and the result of each operation in that branch.
  *
  * <pre>{@code
  * TxnResult done = kv.txn(Txn.of(Op.put("a", "1"), Op.get("b")));
  * RangeResult read = done.get(1);
  * }</pre>
  *
- * <p>The methods with an index, which counts from 0, throw an {@link IndexOutOfBoundsException} if
- * there is no such result, and an {@link IllegalStateException} if it has another type.
+ * <p>{@link #get}, {@link #put}, {@link #delete} and {@link #txn} take the zero-based position of
+ * an operation in the branch that ran. They throw an {@link IndexOutOfBoundsException} if the
+ * branch has no such position, and an {@link IllegalStateException} if the operation there is of
+ * another kind.
  *
  * @param header the response header
- * @param succeeded whether all comparisons held, so that the operations of {@code then} ran and not
- *     those of {@code orElse}
- * @param results the results of the operations that ran, in their order
+ * @param succeeded true if all comparisons held and the {@code then} branch ran; false if the
+ *     {@code orElse} branch ran
+ * @param results the results of the operations that ran, in the order of the operations
  */
 public record TxnResult(ResponseHeader header, boolean succeeded, List<OpResult> results)
     implements OpResult {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public TxnResult {
     results = List.copyOf(results);
   }

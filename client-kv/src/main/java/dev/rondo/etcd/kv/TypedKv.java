@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The keys below one prefix, with values of one type; see {@link KvClient#typed}. Safe for use by
- * many threads.
+ * A typed view of the keys under one prefix, which encodes and decodes their values with a codec.
+ * Get an instance from {@link KvClient#typed}. Thread-safe.
  *
  * <pre>{@code
  * TypedKv<Order> orders = kv.typed("orders/", codec);
@@ -33,17 +33,19 @@ import java.util.function.Function;
  * orders.update("17", old -> new Order(old.isPresent() ? "shipped" : "unknown"));
  * }</pre>
  *
- * <p>Keys are text, without the prefix, and not empty. Each method makes the same requests as the
- * one of {@link KvClient} that it names, with the settings, namespace and guards of that client,
- * and fails in the same ways. A read throws a {@link DecodingException}, which names the key, if a
- * value cannot be decoded.
+ * <p>Keys are non-empty strings that are relative to the prefix, so the example writes the key
+ * {@code orders/17}. The view uses the call settings, namespace and guards of the {@link KvClient}
+ * that created it. Each method sends the same requests as the corresponding {@code KvClient}
+ * method, and can fail in the same ways. In addition, a read throws a {@link DecodingException} if
+ * a value cannot be decoded. That exception includes the key.
  *
  * @param <T> the type of the values
  */
 public class TypedKv<T> {
   private final KvClient kv;
   private final TypedKeys<T> keys;
-  private final AsyncTypedKv<T> direct; // needs no executor: only for Blocking.await
+  // Does not use the executor, so its futures must only be passed to Blocking.await.
+  private final AsyncTypedKv<T> direct;
 
   TypedKv(KvClient kv, TypedKeys<T> keys) {
     this.kv = kv;
@@ -51,14 +53,15 @@ public class TypedKv<T> {
     this.direct = new AsyncTypedKv<>(kv.direct(), keys, /* decodesOnCaller= */ true);
   }
 
-  /** Returns a view with the same operations that does not block. */
+  /** Returns the asynchronous form of this view, whose methods return futures. */
   public AsyncTypedKv<T> async() {
     return new AsyncTypedKv<>(kv.async(), keys, /* decodesOnCaller= */ false);
   }
 
   /**
-   * Returns a view whose {@link #list} and pages leave out the values that cannot be decoded, and
-   * pass each failure to {@code listener}. By default, one such value makes them fail.
+   * Returns a view whose {@link #list}, {@link #page} and {@link #pageAfter} skip values that
+   * cannot be decoded, and report each of them to {@code listener}. By default, a single
+   * undecodable value makes these methods fail.
    */
   public TypedKv<T> skippingUndecodable(Consumer<DecodingException> listener) {
     return new TypedKv<>(kv, keys.skipping(listener));
@@ -69,7 +72,10 @@ public class TypedKv<T> {
     return Blocking.await(direct.get(key));
   }
 
-  /** Reads a value together with its revision, for {@link #compareAndSet}. */
+  /**
+   * Reads a value together with its mod revision, which you can pass to {@link #compareAndSet}.
+   * Returns empty if the key does not exist.
+   */
   public Optional<TypedEntry<T>> getEntry(String key) {
     return Blocking.await(direct.getEntry(key));
   }
@@ -95,22 +101,25 @@ public class TypedKv<T> {
   }
 
   /**
-   * Writes a value if the mod revision of its key is {@code expected}; see {@link
-   * KvClient#compareAndSet(Bytes, Revision, Bytes)}. There is no form that compares values, because
-   * equal values may have different encodings.
+   * Writes a value if the key's mod revision is {@code expected}; see {@link
+   * KvClient#compareAndSet(Bytes, Revision, Bytes)}. There is no overload that compares values,
+   * because etcd compares bytes, and equal objects may have different encodings.
    *
-   * @param expected from {@link #getEntry}, or {@link Revision#NONE} if the key must not exist
+   * @param expected the revision from {@link #getEntry}, or {@link Revision#NONE} if the key must
+   *     not exist
    */
   public TypedPutResult<T> compareAndSet(String key, Revision expected, T value) {
     return Blocking.await(direct.compareAndSet(key, expected, value));
   }
 
   /**
-   * Replaces a value atomically with what {@code change} makes of it, and returns the new value.
-   * The key keeps its lease. This is a {@link KvClient#transact} with one read and one write.
+   * Atomically replaces a value with the result of applying {@code change} to it, and returns the
+   * new value. The key keeps its lease. This method is a {@link KvClient#transact} with one read
+   * and one write.
    *
-   * @param change receives empty if the key does not exist. It runs again after a conflict, so it
-   *     should have no other effects. If it throws, nothing is written
+   * @param change computes the new value from the current one, which is empty if the key does not
+   *     exist. The function runs again if another writer changes the key in the meantime, so it
+   *     should have no side effects. If it throws an exception, nothing is written.
    */
   public T update(String key, Function<Optional<T>, ? extends T> change) {
     return kv.transact(keys.update(key, change));
@@ -121,47 +130,66 @@ public class TypedKv<T> {
     return Blocking.await(direct.delete(key));
   }
 
-  /** Reads all values at one revision, in etcd's order of keys, with a {@link KvClient#scan}. */
+  /**
+   * Reads all keys and values of this view with a {@link KvClient#scan}, so they all come from the
+   * same revision. Returns an unmodifiable map that is sorted by key as etcd sorts keys.
+   */
   public Map<String, T> list() {
     Map<String, T> values = new LinkedHashMap<>();
     keys.addAll(kv.scan(keys.range()), values);
     return Collections.unmodifiableMap(values);
   }
 
-  /** Reads the first {@code limit} keys, which must be at least 1. */
+  /**
+   * Reads the first page of keys and values. Use {@link #pageAfter} for the following pages.
+   *
+   * @param limit the maximum number of keys in the page; at least 1
+   */
   public TypedPage<T> page(int limit) {
     return pageAfter("", limit);
   }
 
   /**
-   * Reads the first {@code limit} keys that follow {@code key}, at the newest revision.
+   * Reads the page of keys and values that follows {@code key}. Each page is read at the newest
+   * revision.
    *
-   * @param key usually {@link TypedPage#next}. It need not exist; empty for the first page
+   * @param key the cursor, usually {@link TypedPage#next} of the previous page. The key does not
+   *     have to exist. An empty string reads the first page.
+   * @param limit the maximum number of keys in the page; at least 1
    */
   public TypedPage<T> pageAfter(String key, int limit) {
     return Blocking.await(direct.pageAfter(key, limit));
   }
 
   /**
-   * Calls {@code listener} with each change from now on; see {@link KvClient#watch(KeyRange,
-   * Consumer, WatchListener)}. The watch ends if etcd compacts revisions while it is cut off. To
-   * follow the current values in any case, use {@link TypedCache#onChange}.
+   * Notifies {@code listener} of every change from now on; see {@link KvClient#watch(KeyRange,
+   * Consumer, WatchListener)}.
+   *
+   * <p>The watch ends if etcd compacts revisions that the watch has not received yet, for example
+   * while the client is disconnected. To keep following the current values even then, use {@link
+   * TypedCache#onChange}.
    */
   public Watch watch(TypedListener<T> listener) {
     return watch(Revision.NONE, listener);
   }
 
-  /** Does the same as {@link #watch(TypedListener)} with the changes from {@code start} on. */
+  /**
+   * Like {@link #watch(TypedListener)}, but delivers the changes from revision {@code start}
+   * onwards.
+   */
   public Watch watch(Revision start, TypedListener<T> listener) {
     return Blocking.await(direct.watch(start, listener));
   }
 
-  /** Keeps a local copy of all values; see {@link KvClient#cache}. The caller closes it. */
+  /**
+   * Opens a local cache of all values in this view; see {@link KvClient#cache}. Close the cache
+   * when you no longer need it.
+   */
   public TypedCache<T> cache() {
     return cache(options -> {});
   }
 
-  /** Does the same as {@link #cache()} with options. */
+  /** Opens a local cache with options; see {@link #cache()}. */
   public TypedCache<T> cache(Consumer<CacheOptions> options) {
     var contents = kv.direct().newContents(keys);
     var opened = direct.cache(options, contents);

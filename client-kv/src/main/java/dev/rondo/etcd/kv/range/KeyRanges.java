@@ -8,11 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Intersects and subtracts ranges of keys. */
+/**
+ * Set operations on key ranges, such as testing for overlap and subtracting one range from another.
+ */
 public final class KeyRanges {
   private KeyRanges() {}
 
-  /** Returns the range of a request; empty if it has no keys or etcd refuses it. */
+  /**
+   * Returns the range for a request's key and range end. Returns empty if the range cannot contain
+   * any key, or if etcd would reject it.
+   */
   public static Optional<KeyRange> of(ByteString key, ByteString end) {
     try {
       return Optional.of(new KeyRange(Wire.bytes(key), Wire.bytes(end)));
@@ -21,7 +26,7 @@ public final class KeyRanges {
     }
   }
 
-  /** Returns the lowest key after {@code key}. */
+  /** Returns the smallest possible key that is greater than {@code key}. */
   public static Bytes successor(Bytes key) {
     return key.append(Bytes.of((byte) 0));
   }
@@ -45,7 +50,10 @@ public final class KeyRanges {
     return range.contains(next) ? Optional.of(new KeyRange(next, range.end())) : Optional.empty();
   }
 
-  /** Returns the parts of {@code range} before and after {@code hole}: none, one or two. */
+  /**
+   * Subtracts {@code hole} from {@code range}, and returns the remaining zero, one or two ranges in
+   * key order.
+   */
   public static List<KeyRange> minus(KeyRange range, KeyRange hole) {
     if (!overlap(range, hole)) {
       return List.of(range);

@@ -6,28 +6,40 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How many keys the next page of a large range has. For each page, etcd counts all keys that are
- * left, so pages are as large as arrive quickly.
+ * Decides how many keys to request for the next page of a large range. etcd counts all remaining
+ * keys for each page, so small pages are expensive. Pages therefore grow for as long as they arrive
+ * quickly and fit into memory. Immutable.
  *
  * @param keys the maximum number of keys in the next page
  * @param maxKeys the maximum number of keys in any page
- * @param ceiling the maximum number of keys since a response was too large; it rises with each page
- * @param shortest how long the fastest page has taken, which is about what any page takes at least
+ * @param ceiling a temporary limit on the number of keys, which is lowered when a response is too
+ *     large, and rises again with each page
+ * @param shortest the time that the fastest page took. It serves as an estimate of a request's
+ *     fixed cost, and any additional time counts as transfer time.
  */
 public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest) {
-  /** Values may be large, so the first page must be small. */
+  /** The number of keys in the first page. It is small, because the values may be large. */
   private static final int FIRST = 100;
 
-  /** A key takes about 400 bytes of heap while its page is converted, however short it is. */
+  /**
+   * The maximum number of keys in a page, which depends on the heap size. While a page is being
+   * converted, each key takes about 400 bytes of heap, however short the key is.
+   */
   private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 2048;
 
-  /** How long the transfer of a page may take. */
+  /** The target for the longest time that the transfer of a page should take. */
   private static final Duration MAX_TIME = Duration.ofMillis(250);
 
-  /** If a page of this size is late, etcd is slow, and more pages would only add to its work. */
+  /**
+   * The size below which pages do not shrink just because they are slow. If so little data takes a
+   * long time, etcd itself is slow, and more pages would only add to its work.
+   */
   private static final long SMALL_BYTES = 256 << 10;
 
-  /** The maximum growth, because a small page says little about a much larger one. */
+  /**
+   * The maximum factor by which the size grows from one page to the next. It is limited because the
+   * time for a small page says little about a much larger one.
+   */
   private static final int MAX_GROWTH = 8;
 
   private static final double CEILING_GROWTH = 1.25;
@@ -39,10 +51,11 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
   }
 
   /**
-   * Returns the size of the page after {@code page}.
+   * Returns the size of the page that follows {@code page}.
    *
-   * @param bytes the size of its response
-   * @param wantedBytes the size that the next response is to have at most
+   * @param took the time that it took to read {@code page}
+   * @param bytes the size of the response that contained {@code page}
+   * @param wantedBytes the target for the maximum size of the next response
    */
   PageSize after(List<KeyValue> page, Duration took, long bytes, long wantedBytes) {
     Duration base = Durations.min(took, shortest);
@@ -57,8 +70,8 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
   }
 
   /**
-   * Returns the size after a response was too large. Large pages shrink quickly, because etcd reads
-   * each of them in vain.
+   * Returns the size to retry with after a response was too large. Large pages shrink by a larger
+   * factor, because each failed attempt makes etcd read the whole page for nothing.
    */
   PageSize afterTooLarge() {
     int fewer = keys > FIRST ? keys / MAX_GROWTH : keys / 2;
@@ -70,7 +83,10 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
     return new PageSize((int) Math.min(keys, limit), maxKeys, ceiling, shortest);
   }
 
-  /** Returns the size after a timeout, which a page of the same size may meet again and again. */
+  /**
+   * Returns a much smaller size to retry with after a timeout, because a page of the same size
+   * could time out again and again.
+   */
   public PageSize afterTimeout() {
     return new PageSize(Math.max(1, Math.min(FIRST, keys / 2)), maxKeys, ceiling, UNMEASURED);
   }

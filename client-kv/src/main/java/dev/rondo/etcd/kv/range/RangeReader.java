@@ -27,17 +27,21 @@ import org.jspecify.annotations.Nullable;
  * watches that missed changes. Immutable.
  */
 public final class RangeReader {
-  /** Pages are planned for half of their limit, because values differ in size. */
+  /**
+   * The maximum size of the response for a page with more than one key. The client aims at half of
+   * the limit when it chooses the number of keys, because values differ in size.
+   */
   private static final int MAX_PAGE_BYTES = 16 << 20;
 
   /**
    * A page of a range.
    *
-   * @param header the header of the response
-   * @param revision the revision of this page, at which the rest must be read as well
-   * @param kvs the keys of this page, in key order
-   * @param count the number of keys in this page and the rest
-   * @param rest the range after this page; null on the last page
+   * @param header the response header
+   * @param revision the revision at which this page was read; the remaining pages must be read at
+   *     the same revision
+   * @param kvs the keys in this page, in key order
+   * @param count the total number of keys in this page and all remaining pages
+   * @param rest the part of the range that comes after this page; null on the last page
    * @param nextSize the size of the next page
    */
   public record Page(
@@ -68,24 +72,24 @@ public final class RangeReader {
     this.rpc = Rpcs.Kv.GET.named(operation);
   }
 
-  /** Returns the calls that this reader makes. */
+  /** Returns the {@link Calls} through which this reader sends its requests. */
   public Calls calls() {
     return calls;
   }
 
-  /** Returns the same reader with other calls. */
+  /** Returns a copy of this reader that sends its requests through {@code others}. */
   public RangeReader with(Calls others) {
     return new RangeReader(others, namespace, rpc.operation());
   }
 
   /**
-   * Reads the first page of {@code range}, which may be the {@linkplain Page#rest rest} of another
-   * page.
+   * Reads the first page of {@code range}. To read the next page, call this method with the
+   * {@linkplain Page#rest rest} of the previous page.
    *
-   * <p>If the response is too large, it is read again with fewer keys. So the read fails with
-   * {@code RESPONSE_TOO_LARGE} only if a single key is too large.
+   * <p>If the response is too large, the page is read again with fewer keys. So the read fails with
+   * {@code RESPONSE_TOO_LARGE} only if a single key with its value is too large.
    *
-   * @param revision {@link Revision#NONE} for the newest
+   * @param revision the revision to read at, or {@link Revision#NONE} for the newest
    * @param isKeysOnly whether to omit the values
    */
   public CompletableFuture<Page> read(
@@ -168,8 +172,8 @@ public final class RangeReader {
   }
 
   /**
-   * Returns the revision that some member has reached, with or without a leader, by a read of
-   * {@code key}.
+   * Returns the current revision of whichever member answers. This method makes a serializable read
+   * of {@code key}, so it works even if the cluster has no leader.
    */
   public CompletableFuture<Revision> localRevision(Bytes key) {
     RangeRequest request =
@@ -177,7 +181,7 @@ public final class RangeReader {
             .setSerializable(true)
             .setCountOnly(true)
             .setLimit(
-                calls.scheduler().uniqueId() >>> 2) // gets past the cache of etcd's gRPC proxy
+                calls.scheduler().uniqueId() >>> 2) // a unique limit bypasses grpc-proxy's cache
             .build();
     return calls.call(
         Rpcs.Kv.LOCAL_GET.named(rpc.operation()),
@@ -193,22 +197,24 @@ public final class RangeReader {
   }
 
   /**
-   * What a range shows of the changes after some revision.
+   * A summary of how a range has changed since an earlier revision.
    *
-   * @param revision the revision at which it was read
-   * @param count the number of all its keys, from which deletes can be told
+   * @param revision the revision at which the range was read
+   * @param hasPuts whether any key in the range was written after the earlier revision
+   * @param count the total number of keys in the range, which reveals deletes when it is compared
+   *     with the earlier number
    */
   record Changes(Revision revision, boolean hasPuts, long count) {
-    /** Adds the changes of another range at the same revision. */
+    /** Combines this summary with that of another range, which was read at the same revision. */
     Changes plus(Changes other) {
       return new Changes(revision, hasPuts || other.hasPuts, count + other.count);
     }
   }
 
   /**
-   * Reads how a range has changed after {@code then}.
+   * Reads a summary of how a range has changed since revision {@code then}.
    *
-   * @param revision {@link Revision#NONE} for the newest
+   * @param revision the revision to read at, or {@link Revision#NONE} for the newest
    */
   CompletableFuture<Changes> changesAfter(KeyRange range, Revision then, Revision revision) {
     RangeRequest anyPut =

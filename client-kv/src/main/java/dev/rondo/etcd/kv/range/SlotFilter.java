@@ -15,14 +15,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The range of a watch or cache without the slots of exactly-once writes. A range that lies inside
- * the slot prefix keeps them. All keys are names in a namespace. Immutable.
+ * Hides the slots (the helper keys of exactly-once writes) from a watch or cache whose range
+ * includes them. If the whole range lies inside the slot prefix, nothing is hidden. All keys are
+ * relative to the namespace. Immutable.
  */
 public final class SlotFilter {
   private final RangeReader reader;
   private final String operation;
-  private final @Nullable KeyRange slots; // null if nothing is left out
-  private final List<KeyRange> parts; // of the range, before and after the slots
+  private final @Nullable KeyRange slots; // null if nothing is hidden
+  private final List<KeyRange> parts; // the parts of the range before and after the slots
 
   /**
    * Creates a filter.
@@ -43,7 +44,7 @@ public final class SlotFilter {
     }
   }
 
-  /** Returns the items whose keys are not left out. */
+  /** Returns {@code items} without those whose keys are hidden slots. */
   public <T> List<T> keep(List<T> items, Function<T, Bytes> key) {
     KeyRange hole = slots;
     return hole == null
@@ -52,11 +53,12 @@ public final class SlotFilter {
   }
 
   /**
-   * Reads the first page of the range, or of the rest after another page. The page neither has nor
-   * counts slots, and may be empty though it is not the last one.
+   * Reads the next page. The page's keys and its count both exclude the slots, so a page may be
+   * empty even if it is not the last one.
    *
-   * @param revision {@link Revision#NONE} for the newest
-   * @param timeout of the page, in place of that of the calls
+   * @param rest the whole range for the first page, and otherwise the rest of the previous page
+   * @param revision the revision to read at, or {@link Revision#NONE} for the newest
+   * @param timeout the timeout for reading this page, which replaces the call timeout
    */
   public CompletableFuture<Page> read(
       KeyRange rest, Revision revision, PageSize size, Duration timeout) {
@@ -103,9 +105,9 @@ public final class SlotFilter {
   }
 
   /**
-   * Returns a recent revision if no key has changed since {@code then}, or {@link Revision#NONE} if
-   * one has. The range is unchanged if no key has a later mod revision and the number of keys is
-   * the same.
+   * Checks whether the range has changed since revision {@code then}. If it has not, returns the
+   * revision at which it was checked. Otherwise returns {@link Revision#NONE}. The range counts as
+   * unchanged if no key has a later mod revision and the number of keys is the same.
    *
    * @param count the number of keys at revision {@code then}
    */

@@ -1,8 +1,9 @@
 /**
- * Reads large ranges page by page. Not for applications.
+ * Reads large ranges page by page, for scans, caches and watches. This package is internal.
  *
- * <p>Start with {@code RangeReader}. {@code PageSize} decides how large the pages of a scan or a
- * cache are; see {@code docs/decisions/keys.md}.
+ * <p>Start with {@code RangeReader}. {@code PageSize} decides how large each page is, {@code
+ * SlotFilter} hides the helper keys of exactly-once writes, and {@code ChildListing} implements
+ * {@code KvClient.children}. {@code docs/decisions/keys.md} explains the design.
  */
 @NullMarked
 package dev.rondo.etcd.kv.range;

@@ -23,14 +23,17 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * One exactly-once write: it gets a slot, sends its transaction, and finds out what became of it.
- * The retries are those of any call that may be repeated.
+ * Carries out one exactly-once write. It takes a {@link WriteSlot} from the pool, sends the
+ * transaction with a check of that slot, and finds out whether the write was applied. The slot
+ * makes the transaction safe to repeat, so the normal retry logic for repeatable calls handles the
+ * retries.
  *
- * <p>A proxy may have sent any attempt more than once, and passes on only the last answer. So once
- * the write has left this process, only its slot says that it was not applied.
+ * <p>A proxy may send any attempt more than once, and passes on only the last response. So once the
+ * write has been sent, an error does not prove that the write was not applied. Only the slot can
+ * prove that.
  *
- * <p>Each step starts the next one, on any thread. The slot is passed along, and each path gives it
- * back to the pool once.
+ * <p>Each step starts the next one, possibly on another thread. The slot is passed from step to
+ * step, and every path must return it to the pool exactly once.
  */
 final class ExactlyOnceWrite {
   private final WriteOperation<?> caller;
@@ -38,12 +41,16 @@ final class ExactlyOnceWrite {
   private final String operation;
   private final TxnRequest original;
   private final SlotGap gap;
-  private final TxnRequest txn; // with the slots cut out
+  private final TxnRequest txn; // the original, with the slots excluded from its deletes
   private final SlotPool pool;
   private final int maxSize;
-  private final int epoch; // of the store
+  private final int epoch; // changes when etcd is restored from a backup
 
-  /** Names this write in its marks. The checksum tells writes apart if the generator does not. */
+  /**
+   * Identifies this write in the marks that it puts into its slot. The ID is a random number
+   * combined with a checksum of the request, so that two different writes get different IDs even if
+   * the generator returns the same number for both.
+   */
   private final long id;
 
   ExactlyOnceWrite(WriteSender sender, TxnRequest original, WriteOperation<?> caller) {
@@ -59,7 +66,10 @@ final class ExactlyOnceWrite {
     this.id = sender.calls().scheduler().uniqueId() ^ checksum(original);
   }
 
-  /** Unlike the hash code of a message, this is the same in every process. */
+  /**
+   * Returns a checksum of the request. Unlike the hash code of a protobuf message, the checksum is
+   * the same in every process.
+   */
   private static long checksum(TxnRequest txn) {
     var bytes = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32C());
     try {
@@ -108,7 +118,10 @@ final class ExactlyOnceWrite {
     }
   }
 
-  /** The write itself must not create the slot: its retry would take a lost slot for a new one. */
+  /**
+   * Creates the slot with a separate request. If the write itself created the slot, a retry could
+   * not tell a deleted slot from a new one, and would apply the write again.
+   */
   private void create(WriteSlot slot) {
     caller.then(
         slot.lease().grant(caller::calls).thenCompose(granted -> sendCreation(slot)),
@@ -116,7 +129,10 @@ final class ExactlyOnceWrite {
         failure -> createFailed(slot, failure));
   }
 
-  /** A close during the grant has not revoked the lease, so the slot would stay. */
+  /**
+   * Sends the request that creates the slot, unless the client has been closed. A close during the
+   * grant does not revoke the lease, so a slot that was created afterwards would be left behind.
+   */
   private CompletableFuture<Optional<WriteSlot>> sendCreation(WriteSlot slot) {
     return pool.isClosed()
         ? CompletableFuture.failedFuture(clientClosed())
@@ -151,7 +167,11 @@ final class ExactlyOnceWrite {
         failure -> sendFailed(slot, guarded, failure));
   }
 
-  /** Throws a refusal, to which the call adds whether an earlier attempt is unanswered. */
+  /**
+   * Interprets the response to the write, and returns what to do next. If a guard has failed or the
+   * slot is lost, this method throws instead. The call that runs this method then records in the
+   * exception whether an earlier attempt went unanswered.
+   */
   private Runnable nextStep(WriteSlot slot, GuardedTxn guarded, TxnResponse response) {
     Optional<TxnResponse> applied = guarded.withoutGuards(response);
     if (applied.isPresent()) {
@@ -185,7 +205,7 @@ final class ExactlyOnceWrite {
     } else if (last.code() == Code.SLOT_LOST) {
       slotLost(slot, last);
     } else if (AmbiguousErrors.mayBeAboutGet(last.code(), guarded.request())) {
-      pool.discard(slot); // the members may differ, in the slot as well
+      pool.discard(slot); // the members may have diverged, and the slot with them
       failAsUnknown(last);
     } else if (caller.nanosLeft() <= 0) {
       giveUp(slot, last);
@@ -197,6 +217,10 @@ final class ExactlyOnceWrite {
     }
   }
 
+  /**
+   * Voids the slot, so that no delayed attempt of the write can be applied, and returns the slot's
+   * state. If etcd is out of space, deletes the slot instead.
+   */
   private CompletableFuture<SlotReading> close(WriteSlot slot) {
     CompletableFuture<SlotReading> marked =
         caller.calls().call(WriteSlot.rpc(operation), slot.closing(), slot::read);
@@ -218,7 +242,11 @@ final class ExactlyOnceWrite {
     }
   }
 
-  /** No attempt takes effect in a slot that stays lost. Its past says whether one has. */
+  /**
+   * Handles a lost slot. First makes sure that the slot stays lost, so that no further attempt can
+   * be applied. Then searches the slot's history to find out whether an earlier attempt was
+   * applied.
+   */
   private void slotLost(WriteSlot slot, EtcdException last) {
     caller.then(
         slot.lease().revokeIfRestored(caller.calls()),
@@ -283,7 +311,8 @@ final class ExactlyOnceWrite {
   }
 
   private void appliedEarlier(SlotReading mark) {
-    // A caching proxy has not seen the response either.
+    // The response was lost, so a caching proxy has not seen it either, and may still have the old
+    // values of the written keys in its cache.
     List<RequestOp> branch =
         mark.state() == SlotState.THEN ? txn.getSuccessList() : txn.getFailureList();
     caller.then(
@@ -295,8 +324,9 @@ final class ExactlyOnceWrite {
   }
 
   /**
-   * Ends a write of which no attempt can take effect. If it only deletes and etcd is full, it is
-   * sent without a slot: deletes are what makes space again, and etcd refuses only the mark.
+   * Finishes a write that has not been applied and can no longer be applied, normally by failing
+   * it. However, if etcd is out of space and the write contains no puts, it is sent again without a
+   * slot. Deletes are needed to free space, and etcd has rejected only the put of the slot.
    */
   private void notApplied(WriteSlot slot, Throwable failure) {
     pool.release(slot);

@@ -24,9 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A write of keys with a time to live. It grants their leases, sends the write, and revokes the
- * leases that got no key, or that the keys had from an earlier such write. A lease that cannot be
- * revoked expires by itself.
+ * Carries out a write whose puts have the {@code ttl} option. It grants the leases, sends the
+ * write, and then revokes the leases that are no longer needed: new leases to which no key was
+ * attached, and the leases that the keys had from an earlier write with {@code ttl}. If a
+ * revocation fails, the lease simply expires.
  */
 public final class ExpiringWrite {
   /**
@@ -56,7 +57,7 @@ public final class ExpiringWrite {
     this.write = write;
   }
 
-  /** Grants the lease of a put, and sends it. */
+  /** Grants the lease for a put, and then sends the put. */
   public static <T> CompletableFuture<T> put(
       WriteSender sender, PutRequest put, TtlLeases leases, Function<PutResponse, T> result) {
     return start(
@@ -76,7 +77,7 @@ public final class ExpiringWrite {
         .build();
   }
 
-  /** Grants the leases of a transaction, and sends it. */
+  /** Grants the leases for a transaction's puts, and then sends the transaction. */
   public static <T> CompletableFuture<T> txn(
       WriteSender sender,
       String operation,
@@ -121,7 +122,7 @@ public final class ExpiringWrite {
         caller.step(caller.calls().call(Rpcs.Lease.GRANT, grants.get(index), response -> true)),
         granted -> grantFrom(index + 1),
         failure -> {
-          if (hasCode(failure, Code.LEASE_EXIST)) { // an earlier attempt has granted it
+          if (hasCode(failure, Code.LEASE_EXIST)) { // granted by an earlier attempt
             grantFrom(index + 1);
             return;
           }
@@ -156,8 +157,8 @@ public final class ExpiringWrite {
   }
 
   /**
-   * Returns a future that succeeds when the revocations have ended, or else well before the
-   * caller's deadline. A close of the connection ends the revocations too.
+   * Returns a future that succeeds when all revocations have finished, or after a short wait that
+   * ends well before the caller's deadline. Closing the connection also finishes the revocations.
    */
   private CompletableFuture<?> briefWaitFor(List<CompletableFuture<?>> revocations) {
     CompletableFuture<?> wait =
@@ -176,7 +177,8 @@ public final class ExpiringWrite {
             revision,
             calls.scheduler().deadline(TimeUnit.SECONDS.toNanos(grant.getTTL())),
             caller.mayBeRepeated());
-    String operation = caller.operation(); // so that no timer keeps the request and its values
+    // Copied so that the timer's lambda does not keep the request and its values in memory.
+    String operation = caller.operation();
     calls
         .shared(LatestLeases.class, () -> new LatestLeases(calls.scheduler()))
         .written(keys, written, former -> release(calls, operation, former));
@@ -193,7 +195,10 @@ public final class ExpiringWrite {
     return failure instanceof EtcdException known && known.outcome() == WriteOutcome.NOT_APPLIED;
   }
 
-  /** Returns the keys of the puts with this lease in the branches that have run. */
+  /**
+   * Returns the keys that the transaction has attached to {@code lease}. Considers only the
+   * branches that were executed.
+   */
   private static List<ByteString> keysPut(TxnRequest txn, TxnResponse response, long lease) {
     List<ByteString> keys = new ArrayList<>();
     List<RequestOp> branch = response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
@@ -217,11 +222,12 @@ public final class ExpiringWrite {
   }
 
   /**
-   * Revokes a lease unless it has a key after all: if a retry or a proxy has repeated a
-   * transaction, the response is that of the second run. The application may also have given it
-   * another key.
+   * Revokes a lease, unless etcd reports that a key is attached to it. A lease that appears unused
+   * can have a key for two reasons. If a retry or a proxy has repeated the transaction, the
+   * response describes only the second execution, and the first one may have written the key. Or
+   * the application may have attached another key to the lease.
    *
-   * @return a future that succeeds when the attempt has ended, even if the revocation has failed
+   * @return a future that succeeds when the attempt has finished, even if the revocation has failed
    */
   private static CompletableFuture<Boolean> tryRevoke(Calls callers, String operation, long id) {
     Calls calls = callers.with(callers.settings().with(call -> call.background(true))).followUp();

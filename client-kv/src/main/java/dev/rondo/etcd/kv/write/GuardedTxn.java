@@ -9,18 +9,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A transaction that runs either of its branches only if the guards hold. It has one of two forms:
+ * A transaction to which guards have been added, so that neither of its branches runs unless the
+ * guards hold. If the original transaction has comparisons, the guarded one has one of two forms:
  *
  * <pre>
  * merged:  if (guards and comparisons) then-branch else { if (guards) else-branch }
  * wrapped: if (guards) { if (comparisons) then-branch else else-branch }
  * </pre>
  *
- * <p>The merged form is preferred, because {@link NestedOperations} may take further calls. But its
- * branches share etcd's limit of operations, so large transactions are wrapped.
+ * <p>The merged form is preferred because it nests fewer operations, and {@link NestedOperations}
+ * may need extra requests. However, in the merged form the two branches share etcd's limit on the
+ * number of operations, so large transactions use the wrapped form.
  */
 record GuardedTxn(TxnRequest request, GuardForm form) {
-  /** The two forms, and that of a transaction without comparisons, which needs no nesting. */
+  /**
+   * How the guards were added. {@code FLAT} is for a transaction without comparisons, which needs
+   * no nesting. {@link GuardedTxn} describes the other two forms.
+   */
   enum GuardForm {
     FLAT,
     MERGED,
@@ -28,10 +33,10 @@ record GuardedTxn(TxnRequest request, GuardForm form) {
   }
 
   /**
-   * Guards a transaction.
+   * Adds guards to a transaction.
    *
-   * @param onRefusal runs in place of both branches if a guard does not hold
-   * @param maxSize the server's limit of operations
+   * @param onRefusal the operations to run instead of either branch if a guard does not hold
+   * @param maxSize etcd's limit on the number of operations in a transaction
    */
   static GuardedTxn of(
       List<Compare> guards, TxnRequest txn, List<RequestOp> onRefusal, int maxSize) {
@@ -65,7 +70,9 @@ record GuardedTxn(TxnRequest request, GuardForm form) {
   }
 
   /**
-   * Returns what etcd limits: the longest of the three lists plus the largest nested transaction.
+   * Returns the size of a transaction as etcd counts it for {@code --max-txn-ops}: the length of
+   * the longest list (comparisons, then-branch or else-branch), plus the size of the largest nested
+   * transaction.
    */
   static int size(TxnRequest txn) {
     int operations = Math.max(txn.getSuccessCount(), txn.getFailureCount());
@@ -84,8 +91,8 @@ record GuardedTxn(TxnRequest request, GuardForm form) {
   }
 
   /**
-   * Returns what the server would have responded to the transaction without guards; empty if a
-   * guard did not hold.
+   * Converts the response to the guarded transaction into the response that etcd would have sent
+   * for the original transaction. Returns empty if a guard did not hold.
    */
   Optional<TxnResponse> withoutGuards(TxnResponse response) {
     if (response.getSucceeded()) {
@@ -97,14 +104,18 @@ record GuardedTxn(TxnRequest request, GuardForm form) {
   }
 
   /**
-   * Returns the part of a failed response that has compared the guards alone. If it has failed too,
-   * it has the results of {@code onRefusal}.
+   * Given a response whose comparisons failed, returns the response to the transaction that
+   * compared only the guards. In the merged form, that is the nested transaction. If a guard did
+   * not hold, the returned response contains the results of {@code onRefusal}.
    */
   TxnResponse lastCheck(TxnResponse response) {
     return form == GuardForm.MERGED ? nestedIn(response) : response;
   }
 
-  /** Returns the nested response with the outer header, because etcd leaves its own empty. */
+  /**
+   * Returns the response to the nested transaction. It gets the outer response's header, because
+   * etcd leaves the nested header empty.
+   */
   private static TxnResponse nestedIn(TxnResponse outer) {
     if (outer.getResponsesCount() == 0 || !outer.getResponses(0).hasResponseTxn()) {
       throw MalformedResponse.exception("txn", "the response to a nested transaction is missing");

@@ -5,7 +5,10 @@ import dev.rondo.etcd.wire.TxnResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A write with guards but without a slot, whose {@link NestedOperations} need further calls. */
+/**
+ * Carries out a guarded write that is not exactly-once, but needs extra requests before or after
+ * the write because of its {@link NestedOperations}.
+ */
 record GuardedWrite(
     WriteOperation<?> caller,
     NestedOperations nested,

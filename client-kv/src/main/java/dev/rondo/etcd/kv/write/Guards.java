@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Comparisons that must hold for every write of a client. Their keys have the prefix of the
- * namespace in which they were given, so that a nested namespace does not change them.
+ * The guards of a client: comparisons that must hold for each of its writes. Their keys already
+ * include the prefix of the namespace in which {@code guardedBy} was called, so they keep referring
+ * to the same keys in a nested namespace.
  *
- * @param hasFailed whether a write was refused because of these comparisons
+ * @param hasFailed whether any write has been rejected because one of these guards did not hold
  */
 public record Guards(List<Compare> compares, AtomicBoolean hasFailed) {
   public static final Guards NONE = new Guards(List.of(), new AtomicBoolean());
@@ -27,7 +28,7 @@ public record Guards(List<Compare> compares, AtomicBoolean hasFailed) {
     return new Guards(List.copyOf(all), new AtomicBoolean());
   }
 
-  /** Notes that a write was refused because of these comparisons, and returns its failure. */
+  /** Records that a guard did not hold, and returns the exception for the rejected write. */
   EtcdException refusal(String operation) {
     hasFailed.set(true);
     return EtcdException.of(

@@ -20,38 +20,53 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of a connection's latest writes with a time to live, by their keys. When the same keys
- * are written again, the former lease has no key left. Asking etcd for that lease instead would
- * need the permission to read, and fetch the former value. Safe for use by many threads.
+ * Remembers which lease each recent write with the {@code ttl} option gave to its keys. When the
+ * same keys are written with {@code ttl} again, their previous lease is left without keys, and can
+ * be revoked. There is one instance for each connection. Thread-safe.
+ *
+ * <p>The alternative would be to ask etcd for the previous lease with {@code prevKv}. But that
+ * would need read permission, and would also transfer the previous value.
  */
 final class LatestLeases {
-  /** About 8 MB. A lease that is forgotten expires by itself. */
+  /**
+   * The maximum number of writes whose leases are remembered. This many entries take about 8 MB. A
+   * lease that is forgotten simply expires.
+   */
   static final int CAPACITY = 50_000;
 
   /**
-   * Somebody may have just read the former lease, to give it to another key. etcd cannot revoke on
-   * the condition that a lease is empty, so that put has to arrive before the check.
+   * The delay before a key's previous lease is revoked. Somebody may have just read that lease's ID
+   * in order to attach another key to it. etcd cannot revoke a lease on the condition that it has
+   * no keys, so such a put needs time to arrive before the client checks the lease's keys.
    */
   static final Duration GRACE = Duration.ofSeconds(10);
 
-  /** How many former leases of the same keys may wait for the end of their grace. */
+  /**
+   * The maximum number of previous leases of the same keys that may be waiting for their grace
+   * period to end. Beyond this number, the oldest lease is released early.
+   */
   static final int MAX_FORMER = 32;
 
   /**
-   * The lease that a write has given to its keys.
+   * The lease to which a write has attached its keys.
    *
-   * @param epoch how often the store was restored before, which lowers the revision
-   * @param mayBeRepeated whether an earlier attempt of the write may still be applied
+   * @param epoch the number of restores from a backup before the write. It is needed to order
+   *     writes, because a restore lowers the revision.
+   * @param mayBeRepeated whether an earlier attempt of the write may still be applied, in which
+   *     case the lease must not be revoked
    */
   record WrittenLease(long id, int epoch, long revision, Deadline expiry, boolean mayBeRepeated) {}
 
   private static final Comparator<WrittenLease> WRITE_ORDER =
       Comparator.comparingInt(WrittenLease::epoch).thenComparingLong(WrittenLease::revision);
 
-  /** By the checksum of the keys, the oldest first. Guarded by this. */
+  /** The latest lease for each checksum of keys, with the oldest entry first. Guarded by this. */
   private final Map<Long, WrittenLease> leases = new LinkedHashMap<>();
 
-  /** Those in their grace, by the same checksum, the oldest first. Guarded by this. */
+  /**
+   * The previous leases that are in their grace period, for each checksum of keys. Each list has
+   * the oldest lease first. Guarded by this.
+   */
   private final Map<Long, List<WrittenLease>> former = new HashMap<>();
 
   private final Scheduler scheduler;
@@ -60,7 +75,10 @@ final class LatestLeases {
     this.scheduler = scheduler;
   }
 
-  /** Records a write, and calls {@code release} in due time for a lease that its keys have lost. */
+  /**
+   * Records a write. If its keys had a lease from an earlier write, passes that lease's ID to
+   * {@code release} after the grace period.
+   */
   void written(List<ByteString> keys, WrittenLease lease, LongConsumer release) {
     long checksum = checksum(keys);
     Consumer<WrittenLease> endGrace =
@@ -76,7 +94,11 @@ final class LatestLeases {
     }
   }
 
-  /** Returns the earlier lease: the given one if the response to a later write has come first. */
+  /**
+   * Stores the lease of the later write, and returns the lease of the earlier write, or null if
+   * these keys had no entry. Responses can arrive out of order, so the earlier lease may be {@code
+   * written} itself.
+   */
   private synchronized @Nullable WrittenLease replace(long checksum, WrittenLease written) {
     WrittenLease known = leases.remove(checksum);
     boolean isLatest = known == null || WRITE_ORDER.compare(known, written) < 0;
@@ -85,7 +107,10 @@ final class LatestLeases {
     return isLatest ? known : written;
   }
 
-  /** Returns the lease that is now one too many. */
+  /**
+   * Starts the grace period of {@code lease}. If more than {@link #MAX_FORMER} leases are then
+   * waiting, returns the lease to release early.
+   */
   private synchronized Optional<WrittenLease> addFormer(long checksum, WrittenLease lease) {
     List<WrittenLease> waiting = former.computeIfAbsent(checksum, none -> new ArrayList<>());
     waiting.add(lease);
@@ -107,7 +132,10 @@ final class LatestLeases {
     }
   }
 
-  /** Keys may be long. A collision does no harm, because a lease with a key is not revoked. */
+  /**
+   * Returns a checksum that is stored instead of the keys, because keys may be long. A collision is
+   * harmless, because a lease that still has a key is never revoked.
+   */
   private static long checksum(List<ByteString> keys) {
     return keys.stream()
         .mapToLong(key -> (sum(new CRC32(), key) << Integer.SIZE) | sum(new CRC32C(), key))

@@ -16,27 +16,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Makes up for what etcd overlooks in the operations that guards and slots move into a nested
- * transaction. Older versions check neither permissions nor space for them, and {@code etcd
- * grpc-proxy} keeps their keys in its cache.
+ * Works around two problems that arise when guards or slots move the application's operations into
+ * a nested transaction. Older etcd versions check neither permissions nor the storage quota for
+ * nested operations, so {@link #check} runs those checks before the write. And {@code etcd
+ * grpc-proxy} keeps the old values of nested writes in its cache, so {@code invalidate} evicts them
+ * after the write.
  *
- * @param txn as the application has made it
- * @param form the form in which it is sent
+ * @param txn the transaction before the guards were added
+ * @param form the form in which the guarded transaction is sent
  */
 record NestedOperations(TxnRequest txn, GuardForm form) {
   private static final CompletableFuture<Boolean> NOTHING = CompletableFuture.completedFuture(true);
 
-  /** What etcd checks for an operation. */
+  /** A read or write of a key or range, which is what etcd checks for each operation. */
   private record KeyAccess(RequestOp.RequestCase kind, ByteString key, ByteString end) {}
 
-  /** Returns whether the write needs no call besides its own. */
+  /** Returns true if the write needs neither a check before it nor a cache eviction after it. */
   boolean needNoCall() {
     return unchecked().isEmpty() && uncompared(true).isEmpty() && uncompared(false).isEmpty();
   }
 
   /**
-   * Fails where etcd would refuse the transaction without guards. It checks both branches of a
-   * transaction, so the operations are sent in the else-branch of one that has no comparison.
+   * Makes etcd check the nested operations without executing them. The future fails if etcd would
+   * reject the original transaction. The operations are sent in the else-branch of a transaction
+   * without comparisons. That branch never runs, but etcd always checks both branches.
    */
   CompletableFuture<?> check(WriteOperation<?> caller) {
     CompletableFuture<Boolean> checks = NOTHING;
@@ -82,7 +85,10 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
         .toList();
   }
 
-  /** One member would answer a check of serializable gets alone, with an old revision. */
+  /**
+   * Turns a serializable get into a linearizable one. If a check consisted only of serializable
+   * gets, a single member would answer it from its local data, which may be at an old revision.
+   */
   private static RequestOp linearizable(RequestOp op) {
     return op.getRequestRange().getSerializable()
         ? op.toBuilder()
@@ -91,7 +97,10 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
         : op;
   }
 
-  /** Leaves out nested transactions of the application, which fare no better without guards. */
+  /**
+   * Returns the reads and writes that {@code ops} make. Skips transactions that the application
+   * itself has nested, because etcd would treat those in the same way without guards.
+   */
   private static Stream<KeyAccess> accesses(List<RequestOp> ops) {
     return ops.stream().flatMap(NestedOperations::accesses);
   }
@@ -117,12 +126,18 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
         : Stream.of(own);
   }
 
-  /** Has a proxy drop what a nested branch has written from its cache. */
+  /**
+   * Makes a caching proxy evict the keys that the executed branch has written, if that branch was
+   * nested.
+   */
   CompletableFuture<?> invalidate(WriteOperation<?> caller, boolean succeeded) {
     return invalidate(caller, uncompared(succeeded));
   }
 
-  /** Returns the nested writes of a branch, unless the request compares their keys anyway. */
+  /**
+   * Returns the writes in a branch whose keys a proxy does not evict by itself: the writes that are
+   * nested, and whose keys the outer transaction does not compare.
+   */
   private List<RequestOp> uncompared(boolean succeeded) {
     if (form == GuardForm.FLAT || (form == GuardForm.MERGED && succeeded)) {
       return List.of();
@@ -141,8 +156,9 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
   }
 
   /**
-   * Has a proxy drop the keys that {@code ops} have written, as it does for all keys that a
-   * transaction compares. The write is applied, so this never fails.
+   * Makes a caching proxy evict the keys that {@code ops} have written. It does so by sending a
+   * transaction that compares those keys, because the proxy evicts every key that a transaction
+   * compares. The write has already been applied, so the returned future never fails.
    */
   static CompletableFuture<?> invalidate(WriteOperation<?> caller, List<RequestOp> ops) {
     if (ops.isEmpty()) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects transactions that put a key and also delete it with an open-ended range.
  *
- * <p>etcd refuses transactions that put and delete the same key, but it does not detect this if the
- * range of the delete has no end (etcd issue 22445). If such a put keeps the key's value or lease,
- * every member fails when it applies the transaction, and again at each start. In other cases newer
- * versions may lose the key.
+ * <p>etcd normally rejects a transaction that puts and deletes the same key, but it misses the
+ * conflict if the deleted range has no upper bound (etcd issue 22445). If the put then has {@code
+ * ignoreValue} or {@code ignoreLease}, every member crashes when it applies the transaction, and
+ * again at every restart. With other puts, newer etcd versions may lose the key.
  */
 public final class OpenEndedDeleteCheck {
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
@@ -25,10 +25,11 @@ public final class OpenEndedDeleteCheck {
       ByteString.unsignedLexicographicalComparator();
 
   /**
-   * The keys that a list of operations may write, in any branch.
+   * A summary of the keys that a list of operations may write, in any branch. These two keys are
+   * enough to tell whether an open-ended delete covers a put.
    *
-   * @param lastPut the greatest key of all puts, or null
-   * @param from the smallest start of all open-ended deletes, or null
+   * @param lastPut the greatest key that is put; null if there are no puts
+   * @param from the smallest start key of an open-ended delete; null if there are no such deletes
    */
   private record BranchWrites(@Nullable ByteString lastPut, @Nullable ByteString from) {
     static final BranchWrites NOTHING = new BranchWrites(null, null);
@@ -63,7 +64,10 @@ public final class OpenEndedDeleteCheck {
     var unused = writes(txn);
   }
 
-  /** Only one branch runs, so one may delete keys that the other puts. */
+  /**
+   * Checks each branch separately, and returns the writes of both. Only one branch runs, so one
+   * branch may safely delete keys that the other branch puts.
+   */
   private static BranchWrites writes(TxnRequest txn) {
     return writes(txn.getSuccessList()).and(writes(txn.getFailureList()));
   }

@@ -29,10 +29,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the lost response to a transaction again, from the store just before and just after it.
+ * Reconstructs the lost response to an exactly-once write that has been applied. It does so by
+ * reading the store at the revisions just before and just after the write.
  *
- * <p>The reads are calls of their own: before 3.7, a get with a revision in a transaction that
- * writes can make members diverge.
+ * <p>The reads are separate calls rather than part of the write's transaction. Before etcd 3.7, a
+ * get at a specific revision in a transaction that also writes can make the members' data diverge.
  */
 final class ResponseRecovery {
   private final Calls calls;
@@ -44,9 +45,11 @@ final class ResponseRecovery {
   private final int epoch;
 
   /**
-   * Creates a recovery.
+   * Prepares to reconstruct the response to {@code txn}.
    *
-   * @param epoch that of the store when the write began
+   * @param mark the slot's state, which gives the write's revision and the branch that ran
+   * @param epoch the store's epoch when the write began; it changes when etcd is restored from a
+   *     backup
    */
   ResponseRecovery(Calls calls, String operation, TxnRequest txn, SlotReading mark, int epoch) {
     this.epoch = epoch;
@@ -86,7 +89,7 @@ final class ResponseRecovery {
 
   private static List<KeyRange> written(List<RequestOp> ops) {
     List<KeyRange> ranges = new ArrayList<>();
-    for (RequestOp op : ops) { // the request of another kind has no key
+    for (RequestOp op : ops) { // for other kinds of operation, the key is empty and adds no range
       KeyRanges.of(op.getRequestPut().getKey(), ByteString.EMPTY).ifPresent(ranges::add);
       KeyRanges.of(op.getRequestDeleteRange().getKey(), op.getRequestDeleteRange().getRangeEnd())
           .ifPresent(ranges::add);
@@ -163,7 +166,10 @@ final class ResponseRecovery {
         .thenApply(this::requireSameStore);
   }
 
-  /** A restored store may have reached the same revisions again, with other keys. */
+  /**
+   * Fails if etcd has been restored from a backup since the write began. A restored store may have
+   * reached the same revision numbers again, but with different data.
+   */
   private RangeResponse requireSameStore(RangeResponse response) {
     if (calls.history().latest().epoch() != epoch) {
       throw lost("etcd was restored from a backup during the call", null);
@@ -171,7 +177,10 @@ final class ResponseRecovery {
     return response;
   }
 
-  /** As in etcd, results have the new revision from the first operation on that changed a key. */
+  /**
+   * Assembles the response. As in etcd's own responses, the results before the first operation that
+   * changed a key have the old revision, and the remaining results have the new one.
+   */
   private TxnResponse response(List<ResponseOp.Builder> results) {
     TxnResponse.Builder response =
         TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);

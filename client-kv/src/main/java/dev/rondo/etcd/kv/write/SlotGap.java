@@ -16,14 +16,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps a transaction away from the slots of all connections. A delete of a range that has them
- * becomes one before and one after them. etcd would refuse it otherwise, or delete the slots.
+ * Keeps the writes of a transaction out of the slot prefix, which protects the slots of all
+ * connections that use that prefix. A range delete that covers the prefix is split into one delete
+ * before the prefix and one after it. Otherwise etcd would reject the transaction, because it also
+ * puts a slot, or would delete the slots.
  */
 record SlotGap(KeyRange slots) {
   /**
-   * Returns the transaction with the slots cut out of its deletes.
+   * Returns a copy of the transaction whose deletes exclude the slot prefix.
    *
-   * @throws IllegalArgumentException if it puts a key among them
+   * @throws IllegalArgumentException if the transaction puts a key under the slot prefix
    */
   TxnRequest cut(TxnRequest txn) {
     return TxnRequest.newBuilder()
@@ -69,8 +71,9 @@ record SlotGap(KeyRange slots) {
   }
 
   /**
-   * Returns one result for each operation of {@code txn}, given the response to its cut form.
-   * Further results are dropped.
+   * Converts the response to {@code cut(txn)} into a response with one result for each operation of
+   * {@code txn}, by merging the results of split deletes. Drops any additional results, such as
+   * that of the slot's put.
    */
   TxnResponse join(TxnRequest txn, TxnResponse response) {
     Iterator<ResponseOp> results = response.getResponsesList().iterator();

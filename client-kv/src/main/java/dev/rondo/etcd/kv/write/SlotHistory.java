@@ -16,14 +16,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Finds out whether a write took effect before its slot was lost. If so, its mark is the first
- * change after the revision that the write compared. A bisection of the revisions finds that
- * change.
+ * Finds out whether a write was applied before its slot was lost. If it was, the write's mark is
+ * the first change to the slot after the mod revision that the write compared. This class finds
+ * that change with a binary search over the store's revisions.
  */
 record SlotHistory(WriteSlot slot, Supplier<Calls> calls) {
   /**
-   * Returns the mark of the write. Without one, the state is {@code VOID} if the write was not
-   * applied, and {@code LOST} if the revisions that would tell are compacted.
+   * Returns the write's mark, if there is one in the slot's history. Otherwise the returned state
+   * is {@code VOID} if the write was not applied, or {@code LOST} if the revisions that would show
+   * the answer have been compacted.
    */
   CompletableFuture<SlotReading> search() {
     return get(0)
@@ -33,12 +34,14 @@ record SlotHistory(WriteSlot slot, Supplier<Calls> calls) {
   /**
    * Searches between two revisions.
    *
-   * @param low the slot is unchanged there, or the revision is compacted
-   * @param withoutMark says which of the two
-   * @param high the slot is lost there
+   * @param low a revision at which the slot is still unchanged, or which has been compacted
+   * @param withoutMark the result if no mark is found: {@code VOID} if the slot is unchanged at
+   *     {@code low}, or {@code LOST} if {@code low} has been compacted
+   * @param high a revision at which the slot is already lost
    */
   private CompletableFuture<SlotReading> search(long low, SlotState withoutMark, long high) {
-    if (high - low <= 1) { // also after a restore, if the store has not reached the slot's revision
+    // This is also true after a restore, if the store has not yet reached the slot's revision.
+    if (high - low <= 1) {
       return CompletableFuture.completedFuture(
           new SlotReading(withoutMark, ResponseHeader.getDefaultInstance(), slot));
     }
@@ -57,7 +60,7 @@ record SlotHistory(WriteSlot slot, Supplier<Calls> calls) {
             });
   }
 
-  /** Returns the state of the slot at a revision; empty if that is compacted. */
+  /** Returns the slot's state at a revision; empty if that revision has been compacted. */
   private CompletableFuture<Optional<SlotReading>> readingAt(long revision) {
     CompletableFuture<RangeResponse> read = get(revision);
     return read.handle(

@@ -15,17 +15,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * A lease with which some slots of a connection end. Safe for use by many threads.
+ * A lease to which some of a connection's slots are attached, so that etcd deletes them when the
+ * client is gone. Thread-safe.
  *
- * <p>It has none of the states of a kept lease, because no write depends on it: only a slot itself
- * says whether it is lost.
+ * <p>Unlike a {@code KeptLease}, this class does not track whether the lease is still alive. No
+ * write depends on that, because only the slot itself can show whether it has been lost.
  */
 final class SlotLease {
-  /** Nobody waits for the expiry, so a shorter time would only lose slots in an outage. */
+  /**
+   * The lease's TTL, which limits how long slots remain after a crash. Nobody waits for slots to
+   * expire, so a shorter TTL would gain nothing, and would lose slots during shorter outages.
+   */
   static final Duration TTL = Duration.ofMinutes(1);
 
   private final long id;
-  private final int epoch; // of the store for which it was made
+  private final int epoch; // changes when etcd is restored from a backup
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private final CompletableFuture<Void> firstGrantEnded = new CompletableFuture<>();
   private volatile boolean isGranted;
@@ -40,11 +44,14 @@ final class SlotLease {
   }
 
   /**
-   * Grants the lease unless that was done. etcd logs a second grant as a failure, so a write waits
-   * for one in flight for up to half of its time. If a copy of this process has the same lease, the
-   * marks in its slots show that.
+   * Grants the lease, unless it has been granted already. If another write's grant is in flight,
+   * first waits for that grant, for up to half of this write's remaining time. The wait avoids a
+   * duplicate grant, which etcd would log as a failure.
    *
-   * @param calls returns calls with the time that the write has left
+   * <p>It is not an error if the lease already exists. If a copy of this process uses the same
+   * lease, the marks in the slots reveal that.
+   *
+   * @param calls returns a {@link Calls} whose timeout is the write's remaining time
    */
   CompletableFuture<?> grant(Supplier<Calls> calls) {
     Calls now = calls.get();
@@ -89,8 +96,10 @@ final class SlotLease {
   }
 
   /**
-   * Revokes the lease if the store was replaced since. Revisions repeat then, so a late copy of an
-   * older write could move a lost slot to the very revision that its last write compares.
+   * Revokes the lease if etcd has been restored from a backup since this object was created.
+   * Revision numbers repeat after a restore. So a delayed duplicate of an older write could give a
+   * lost slot exactly the mod revision that the slot's last write compares, and that write could
+   * then still be applied.
    */
   CompletableFuture<?> revokeIfRestored(Calls calls) {
     if (calls.history().latest().epoch() == epoch) {

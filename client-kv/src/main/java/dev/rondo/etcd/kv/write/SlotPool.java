@@ -21,17 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The slots of one connection. A slot is free only while no attempt of its last write can take
- * effect. Safe for use by many threads.
+ * The pool of {@linkplain WriteSlot slots} for one connection's exactly-once writes. It also renews
+ * the slots' leases, and revokes them when the connection is closed. A slot becomes free only when
+ * no attempt of its last write can be applied any more. Thread-safe.
  */
 final class SlotPool implements BeforeClose {
   private static final Logger log = LoggerFactory.getLogger(SlotPool.class);
 
+  /**
+   * The maximum number of slots in use at a time, and so of exactly-once writes in flight. Further
+   * writes wait for a free slot.
+   */
   static final int MAX_SLOTS = 256;
 
   /**
-   * etcd deletes all slots of a lease in one revision. {@code etcdctl make-mirror} sends that as
-   * one transaction, and ends if it has more operations than this.
+   * The maximum number of slots that are attached to one lease. When a lease ends, etcd deletes all
+   * its keys in one revision. {@code etcdctl make-mirror} replays that revision as one transaction,
+   * and exits if the transaction exceeds etcd's default limit of 128 operations.
    */
   private static final int MAX_SLOTS_PER_LEASE = 128;
 
@@ -44,15 +50,18 @@ final class SlotPool implements BeforeClose {
   // guarded by this
   private final List<WriteSlot> free = new ArrayList<>();
   private final Queue<CompletableFuture<WriteSlot>> waiting = new ArrayDeque<>();
-  private final Map<SlotLease, LeaseUse> leases = new LinkedHashMap<>(); // all that are renewed
+  private final Map<SlotLease, LeaseUse> leases = new LinkedHashMap<>(); // the leases to renew
   private int taken;
 
-  /** What becomes of a lease. Once it is not {@code KEEP}, its slots get no further write. */
+  /**
+   * What the pool does with a lease. Only the slots of a {@code KEEP} lease are used for new
+   * writes.
+   */
   private enum LeaseFate {
     KEEP,
-    /** It is revoked when its last write has ended. */
+    /** The lease is revoked when the last write that uses one of its slots has finished. */
     REVOKE,
-    /** It is left to expire, because a copy of this process may use it. */
+    /** The lease is left to expire, because a copy of this process may be using it. */
     LEAVE
   }
 
@@ -90,7 +99,10 @@ final class SlotPool implements BeforeClose {
     return Objects.requireNonNull(leases.get(lease));
   }
 
-  /** Returns a slot, which may have to be created. A caller that gives up ends the future. */
+  /**
+   * Returns a future that completes when a slot is available. The slot may not exist in etcd yet.
+   * To stop waiting, the caller cancels or fails the future.
+   */
   synchronized CompletableFuture<WriteSlot> acquire() {
     if (taken < MAX_SLOTS) {
       taken++;
@@ -125,8 +137,9 @@ final class SlotPool implements BeforeClose {
   }
 
   /**
-   * Returns a slot of another lease, to be used and released in place of one that is lost. What
-   * took that one has likely taken all of its lease.
+   * Takes back a lost slot, and returns a replacement, which the caller must release instead. The
+   * replacement has another lease, because whatever caused the loss has probably affected all slots
+   * of the old lease.
    */
   WriteSlot replaceLost(WriteSlot lost) {
     retire(lost.lease(), LeaseFate.LEAVE);
@@ -134,7 +147,10 @@ final class SlotPool implements BeforeClose {
     return next();
   }
 
-  /** Takes back a slot that must not be used again. It is deleted with its lease. */
+  /**
+   * Takes back a slot that must not be used again. The slot is deleted when the pool revokes its
+   * lease.
+   */
   void discard(WriteSlot slot) {
     retire(slot.lease(), LeaseFate.REVOKE);
     release(slot);
@@ -163,12 +179,15 @@ final class SlotPool implements BeforeClose {
         isToRevoke = use.fate == LeaseFate.REVOKE;
       }
     }
-    if (isToRevoke) { // if that fails, the lease expires
+    if (isToRevoke) { // if the revocation fails, the lease expires
       var unused = slot.lease().revoke(calls);
     }
   }
 
-  /** Takes back a slot whose write can have no further effect. */
+  /**
+   * Takes back a slot for reuse. No attempt of the slot's last write may be able to take effect any
+   * more.
+   */
   void release(WriteSlot slot) {
     putBack(slot);
     CompletableFuture<WriteSlot> waiter;
@@ -181,7 +200,8 @@ final class SlotPool implements BeforeClose {
       }
       handed = next();
     }
-    // On another thread, or writes that fail at once would call each other.
+    // Hand the slot over on another thread. Otherwise waiting writes that fail immediately would
+    // release the slot to each other recursively.
     calls
         .executor()
         .execute(
@@ -192,7 +212,10 @@ final class SlotPool implements BeforeClose {
             });
   }
 
-  /** Takes back a slot whose write may still take effect. */
+  /**
+   * Takes back a slot whose write may still be applied. The pool first voids the slot in the
+   * background, which prevents that, and only then reuses it.
+   */
   void closeAndRelease(WriteSlot slot) {
     var unused =
         calls
@@ -218,7 +241,7 @@ final class SlotPool implements BeforeClose {
     }
   }
 
-  /** Returns whether the slots were deleted for good. */
+  /** Returns whether the connection is closing or closed, which deletes the slots permanently. */
   boolean isClosed() {
     return isClosed;
   }

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The leases that one call needs for its puts with a time to live: one for each time. The client
- * chooses their ids, so the request is complete before any is granted, and a grant can be retried.
- * Filled by the thread that makes the request, and only read afterwards.
+ * The leases that one call needs for its puts with the {@code ttl} option: one lease for each
+ * distinct TTL. The client chooses the lease IDs itself, so it can build the whole request before
+ * any lease has been granted, and can safely retry a grant.
+ *
+ * <p>Not thread-safe. The thread that builds the request fills this object, and afterwards it is
+ * only read.
  */
 public final class TtlLeases {
   private final LongSupplier ids;
@@ -33,7 +36,7 @@ public final class TtlLeases {
     return awaitsRevocation;
   }
 
-  /** Returns the id of the lease for this time to live. */
+  /** Returns the ID of the lease for this TTL, and adds a lease if the TTL is new. */
   public long idFor(long seconds) {
     for (LeaseGrantRequest grant : grants) {
       if (grant.getTTL() == seconds) {

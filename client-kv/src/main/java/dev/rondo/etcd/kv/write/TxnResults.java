@@ -8,7 +8,10 @@ import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnResponse;
 
-/** Returns the result of one operation of a transaction as the response to a call of its own. */
+/**
+ * Extracts the result of one operation from a transaction's response, and converts it to the
+ * response that the operation would have received as a separate call.
+ */
 public final class TxnResults {
   private TxnResults() {}
 
@@ -36,7 +39,10 @@ public final class TxnResults {
     return txn.getResponses(index);
   }
 
-  /** In the headers inside a transaction's response, etcd sets only the revision. */
+  /**
+   * Returns a complete header for one operation of a transaction. etcd sets only the revision in
+   * the headers of individual operations, so the other fields come from the transaction's header.
+   */
   private static ResponseHeader header(TxnResponse txn, ResponseHeader inner) {
     ResponseHeader outer = txn.getHeader();
     return inner.getRevision() == 0 || inner.getRevision() == outer.getRevision()

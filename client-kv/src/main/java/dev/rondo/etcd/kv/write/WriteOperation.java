@@ -21,15 +21,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of several steps, within one deadline. It knows which step may apply the write, and words
- * the failures of the steps as outcomes of the whole.
+ * The future of a write that consists of several steps, such as a lease grant followed by a put.
+ * All steps share one deadline. This class tracks which step can apply the write, so that it can
+ * report the failure of any step with the correct outcome for the write as a whole.
  */
 final class WriteOperation<T> extends OperationFuture<T> {
   private final Calls calls;
   private final Function<TxnResponse, T> result;
   private final SharedDeadline deadline;
   private Runnable onEnd = () -> {}; // used by one step at a time
-  private volatile @Nullable Future<?> write; // the step that may apply it; this while it starts
+  // The step that can apply the write. Set to this object while that step is being started.
+  private volatile @Nullable Future<?> write;
 
   WriteOperation(Calls calls, String operation, Function<TxnResponse, T> result) {
     super(
@@ -42,7 +44,10 @@ final class WriteOperation<T> extends OperationFuture<T> {
     this.deadline = new SharedDeadline(calls.followUp(), operation);
   }
 
-  /** Returns false, and fails, if the connection accepts no more calls. */
+  /**
+   * Registers this write as a call in flight. If the connection no longer accepts calls, fails the
+   * write and returns false.
+   */
   boolean begin() {
     try {
       onEnd = calls.begin(operation());
@@ -53,15 +58,18 @@ final class WriteOperation<T> extends OperationFuture<T> {
     }
   }
 
-  /** Returns the calls for the next step. */
+  /** Returns the {@link Calls} for the next step, whose timeout is the write's remaining time. */
   Calls calls() {
     return deadline.calls();
   }
 
-  /** Starts the step that may apply the write. No earlier one can be applied any more. */
+  /**
+   * Starts the step that can apply the write. Call this method only if no earlier step can still be
+   * applied.
+   */
   <S> CompletableFuture<S> send(Function<Calls, CompletableFuture<S>> call) {
     write = this;
-    if (isDone()) { // the caller may have been told that nothing was sent
+    if (isDone()) { // the caller has given up, and may have been told that nothing was sent
       write = null;
       return CompletableFuture.failedFuture(notApplied(Code.CANCELLED, "the call was cancelled"));
     }
@@ -70,7 +78,7 @@ final class WriteOperation<T> extends OperationFuture<T> {
     return step(step);
   }
 
-  /** Cancels the step that may apply the write, and returns whether it has left this process. */
+  /** Cancels the step that can apply the write, and returns whether its request has been sent. */
   @Override
   public boolean wasSent() {
     Future<?> step = write;
@@ -95,7 +103,10 @@ final class WriteOperation<T> extends OperationFuture<T> {
     return step != this && step instanceof Blocking.Awaited call && call.cancelIfUnsent();
   }
 
-  /** Continues after {@code step}. If that throws, the write fails. */
+  /**
+   * Calls {@code next} if {@code step} succeeds, or {@code failed} if it fails. If either callback
+   * throws an exception, the write fails with that exception.
+   */
   <S> void then(CompletableFuture<S> step, Consumer<S> next, Consumer<Throwable> failed) {
     var unused =
         step.whenComplete(
@@ -106,7 +117,7 @@ final class WriteOperation<T> extends OperationFuture<T> {
                 } else {
                   failed.accept(unwrap(failure));
                 }
-              } catch (RuntimeException | Error e) { // nobody looks at this stage
+              } catch (RuntimeException | Error e) { // would otherwise be lost in the unused future
                 fail(e);
               }
             });
@@ -118,7 +129,10 @@ final class WriteOperation<T> extends OperationFuture<T> {
         : failure;
   }
 
-  /** Starts a {@link #step} that is no call, and fails it at the deadline. */
+  /**
+   * Registers a {@link #step} that has no timeout of its own because it is not a call, such as the
+   * wait for a slot. Fails that step at the write's deadline.
+   */
   <S> CompletableFuture<S> untilDeadline(CompletableFuture<S> step, String reason) {
     if (step.isDone()) {
       return step;
@@ -139,7 +153,11 @@ final class WriteOperation<T> extends OperationFuture<T> {
     return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation(), detail, null);
   }
 
-  /** Returns the failure of a step for a write that was not applied. No cause says otherwise. */
+  /**
+   * Converts the failure of a step into the failure of a write that has certainly not been applied.
+   * If the step's own outcome is unknown, its exception is left out of the chain of causes, where
+   * it would contradict that.
+   */
   Throwable notApplied(String preface, Throwable thrown) {
     if (!(thrown instanceof EtcdException failure)) {
       return thrown;
@@ -158,7 +176,10 @@ final class WriteOperation<T> extends OperationFuture<T> {
         failure.code(), WriteOutcome.NOT_APPLIED, call, preface + last.reason(), last.getCause());
   }
 
-  /** Returns the failure of a step for an exactly-once write that may have been applied. */
+  /**
+   * Converts the failure of a step into the failure of an exactly-once write that may have been
+   * applied.
+   */
   EtcdException unknown(EtcdException failure) {
     var call = EtcdException.Call.of(operation(), failure);
     EtcdException unknown = unknown(failure.code(), call, failure.reason(), failure.getCause());
@@ -204,7 +225,8 @@ final class WriteOperation<T> extends OperationFuture<T> {
 
   @Override
   protected EtcdException abandonment(Code code, String detail, Throwable cause) {
-    // The call in flight replaces connections that are stuck, and knows its attempts.
+    // This notifies the call in flight, which replaces stuck TCP connections and knows how many
+    // attempts it has made.
     int attempts = super.abandonment(code, detail, cause).attempts();
     var call = new EtcdException.Call(operation(), null, attempts);
     return wasSent()

@@ -15,9 +15,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Sends the transactions of one client that write. Keys are those of the whole store. */
+/**
+ * Sends the puts, deletes and writing transactions of one client. It adds the client's guards, and
+ * a slot if the write is exactly-once. Keys must already include the namespace prefix.
+ */
 public record WriteSender(Calls calls, Guards guards) {
-  /** Returns whether nothing is added to writes, so that a put or a delete needs no transaction. */
+  /**
+   * Returns true if writes need neither guards nor a slot, so that a put or delete can be sent
+   * without a transaction.
+   */
   public boolean isPlain() {
     return guards.isEmpty() && !calls.settings().isExactlyOnce();
   }
@@ -27,7 +33,7 @@ public record WriteSender(Calls calls, Guards guards) {
     return other.equals(calls) ? this : new WriteSender(other, guards);
   }
 
-  /** Sends a put; in a transaction, unless writes are plain. */
+  /** Sends a put. Wraps it in a transaction if it needs guards or a slot. */
   public <T> CompletableFuture<T> put(PutRequest put, Function<PutResponse, T> result) {
     if (isPlain()) {
       return calls.call(Rpcs.Kv.PUT, put, result);
@@ -38,7 +44,7 @@ public record WriteSender(Calls calls, Guards guards) {
         response -> result.apply(TxnResults.put(response, 0)));
   }
 
-  /** Sends a delete; in a transaction, unless writes are plain. */
+  /** Sends a delete. Wraps it in a transaction if it needs guards or a slot. */
   public <T> CompletableFuture<T> delete(
       DeleteRangeRequest delete, Function<DeleteRangeResponse, T> result) {
     if (isPlain()) {
@@ -55,9 +61,10 @@ public record WriteSender(Calls calls, Guards guards) {
   /**
    * Sends a transaction.
    *
-   * @param operation what the application has called, for messages
-   * @param result gets the response as if nothing had been added
-   * @throws IllegalArgumentException if an exactly-once write puts a key among the slots
+   * @param operation the name of the method that the application has called, for error messages
+   * @param result converts the response, from which the parts for guards and the slot have been
+   *     removed
+   * @throws IllegalArgumentException if an exactly-once write puts a key under the slot prefix
    */
   public <T> CompletableFuture<T> send(
       String operation, TxnRequest txn, Function<TxnResponse, T> result) {
@@ -76,8 +83,9 @@ public record WriteSender(Calls calls, Guards guards) {
   }
 
   /**
-   * A put that returns the previous value needs the permission to read it. Inside a transaction,
-   * older versions do not check that, unless the key is compared.
+   * Returns the guards for {@code txn}. For a single put with {@code prevKv}, adds a comparison of
+   * its key that is always true. Such a put needs read permission for the key, but inside a
+   * transaction, older etcd versions check that permission only if the key is also compared.
    */
   private Guards guardsFor(TxnRequest txn) {
     if (isPlain() || !isSingle(txn) || !txn.getSuccess(0).getRequestPut().getPrevKv()) {
@@ -97,8 +105,10 @@ public record WriteSender(Calls calls, Guards guards) {
   }
 
   /**
-   * Sends deletes at most once, and a single one as such: old versions refuse all transactions when
-   * full.
+   * Sends deletes without a slot, for when etcd is out of space. They are not retried after an
+   * unknown outcome, even with the setting {@code idempotent}. A single delete without guards is
+   * sent as a plain delete request, because old etcd versions reject all transactions when they are
+   * out of space.
    */
   CompletableFuture<TxnResponse> sendWithoutSpace(String operation, TxnRequest txn) {
     Calls once = calls.with(calls.settings().with(call -> call.idempotent(false)));

@@ -20,40 +20,50 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A key that one write at a time compares and marks. Each attempt that takes effect moves the slot
- * to a new revision, which the other attempts do not compare. So at most one attempt of a write
- * takes effect, and none after the next write has begun.
+ * A slot: the helper key that makes a write exactly-once. One write at a time uses the slot. The
+ * write's transaction compares the slot's mod revision, and puts a <em>mark</em> into the slot,
+ * which consists of the write's ID and the branch that ran.
  *
- * @param revision the mod revision; 0 until the key is known to exist
- * @param write the id of the write that has the slot, which its mark names
+ * <p>The first attempt that is applied changes the slot's mod revision, so the comparison fails for
+ * all other attempts. Therefore at most one attempt of a write is applied, and none after the slot
+ * has been passed on to the next write.
+ *
+ * @param revision the slot's mod revision; 0 until the key is known to exist
+ * @param write the ID of the write that is using the slot, which is included in the mark
  */
 record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
-  /** What a slot says about its current write. The first three are marks. */
+  /**
+   * What a slot shows about the write that is using it. The first three states are stored in the
+   * slot as marks.
+   */
   enum SlotState {
     /** The write was applied, and its comparisons held. */
     THEN,
     /** The write was applied, and a comparison failed. */
     ELSE,
-    /** The slot was closed: the write was not applied, and never will be. */
+    /** The client has voided the slot: the write was not applied, and never will be. */
     VOID,
     /** No attempt has taken effect yet. */
     UNCHANGED,
     /**
-     * The slot was deleted, restored from a backup, or marked by a copy of this process. No further
-     * attempt takes effect.
+     * The slot was deleted, restored from a backup, or marked by a copy of this process (one that
+     * was started from the same memory image). No further attempt can be applied.
      */
     LOST
   }
 
   /**
-   * The state of a slot.
+   * The result of reading a slot.
    *
-   * @param header that of the response, but with the mod revision of the slot
-   * @param next the slot for the next write
+   * @param header the response's header, with its revision replaced by the slot's mod revision
+   * @param next the slot as the next write must use it
    */
   record SlotReading(SlotState state, ResponseHeader header, WriteSlot next) {}
 
-  /** Returns the RPC for the transactions of a slot, each of which may be repeated. */
+  /**
+   * Returns the RPC for transactions that check a slot. All of these transactions are safe to
+   * retry.
+   */
   static Rpc<TxnRequest, TxnResponse> rpc(String operation) {
     return Rpcs.Kv.REPEATABLE_TXN.named(operation);
   }
@@ -62,7 +72,11 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
     return new WriteSlot(key, lease, revision, id);
   }
 
-  /** Returns the slot for the next write, given its mod revision or 0 if that is unknown. */
+  /**
+   * Returns this slot as the next write must use it.
+   *
+   * @param modRevision the slot's current mod revision, or 0 if that is unknown
+   */
   WriteSlot at(long modRevision) {
     return new WriteSlot(key, lease, modRevision, 0);
   }
@@ -73,7 +87,8 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
   }
 
   /**
-   * Returns the slot after its {@link #creation}; empty if a copy of this process has marked it.
+   * Returns the slot with its mod revision, given the response to {@link #creation}. Returns empty
+   * if the key already contains a mark, which means that a copy of this process is using it.
    */
   Optional<WriteSlot> created(TxnResponse response) {
     KeyValue stored = stored(lastGet(response).getKvsList());
@@ -85,7 +100,10 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
         : Optional.empty();
   }
 
-  /** Returns {@code txn} so that it takes effect only once, and marks the slot in either branch. */
+  /**
+   * Makes {@code txn} exactly-once: adds the comparison of the slot to the guards, and a put of the
+   * mark to each branch that can run.
+   */
   GuardedTxn guard(TxnRequest txn, Guards guards, int maxSize) {
     TxnRequest.Builder marked = txn.toBuilder().addSuccess(put(mark(SlotState.THEN)));
     if (txn.getCompareCount() > 0) {
@@ -96,26 +114,31 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
   }
 
   /**
-   * Returns the transaction after which no attempt of the write takes effect. It reads the slot.
+   * Returns the transaction that voids the slot, so that no attempt of the write can be applied
+   * afterwards. It also reads the slot, which shows whether an attempt had already been applied.
    */
   TxnRequest closing() {
     return whenUnchanged().addSuccess(put(mark(SlotState.VOID))).addSuccess(get()).build();
   }
 
   /**
-   * Returns a {@link #closing} for a server without space, which may refuse any transaction. Unlike
-   * that, its retry finds no mark.
+   * Returns the request that replaces {@link #closing} when etcd is out of space and may reject any
+   * transaction. It deletes the slot and returns the previous value. The drawback is that a retry
+   * of this request no longer finds the mark.
    */
   DeleteRangeRequest deletion() {
     return DeleteRangeRequest.newBuilder().setKey(key).setPrevKv(true).build();
   }
 
-  /** Returns the state of the slot, given a response whose last result is about it. */
+  /**
+   * Returns the slot's state, given the response to a transaction whose last operation read the
+   * slot.
+   */
   SlotReading read(TxnResponse response) {
     return reading(response.getHeader(), lastGet(response).getKvsList());
   }
 
-  /** Returns the state of the slot, given the response to a get of it. */
+  /** Returns the slot's state, given the response to a get of the slot. */
   SlotReading read(RangeResponse response) {
     return reading(response.getHeader(), response.getKvsList());
   }
@@ -132,7 +155,7 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
     return found.isEmpty() ? KeyValue.getDefaultInstance() : found.get(0);
   }
 
-  /** Returns the state in which a {@link #deletion} has left the write. */
+  /** Returns the write's final state, given the response to {@link #deletion}. */
   SlotReading readDeleted(DeleteRangeResponse response) {
     SlotReading before = reading(response.getHeader(), response.getPrevKvsList());
     return new SlotReading(
@@ -173,7 +196,8 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
   }
 
   /**
-   * Names the lease: with {@code ignore_lease}, etcd fails for good if the key was just deleted.
+   * Returns a put of the slot. It sets the lease explicitly, because a put with {@code
+   * ignore_lease} can crash etcd permanently if the key has just been deleted.
    */
   private RequestOp put(String value) {
     return RequestOp.newBuilder()

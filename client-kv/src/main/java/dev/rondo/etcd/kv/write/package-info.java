@@ -1,15 +1,20 @@
 /**
- * Sends writes: with guards, exactly once, or both. Not for users.
+ * Sends writes, and adds guards, exactly-once protection and leases for the {@code ttl} option to
+ * them. This package is internal.
  *
- * <p>Start with {@code WriteSender}. A write that needs several calls is a {@code WriteOperation}.
+ * <p>Start with {@code WriteSender}. A write that needs several calls is represented by a {@code
+ * WriteOperation}. {@code docs/decisions/writes.md} explains the design of guards and exactly-once
+ * writes.
  *
  * <ul>
- *   <li>How is a write guarded? {@code GuardedTxn} and {@code NestedOperations}; see {@code
- *       docs/decisions/writes.md}.
- *   <li>How is it applied exactly once? {@code ExactlyOnceWrite}, {@code WriteSlot} and {@code
- *       SlotHistory}; see {@code docs/decisions/writes.md}.
- *   <li>How does a key get a time to live? {@code ExpiringWrite} and {@code TtlLeases}. {@code
- *       LatestLeases} finds the lease that it had before.
+ *   <li>Guards are conditions that must hold for every write of a client. {@code GuardedTxn} adds
+ *       them to a transaction, and {@code NestedOperations} works around the problems of the
+ *       resulting nested transactions.
+ *   <li>{@code ExactlyOnceWrite} makes a write safe to retry by also updating a helper key, the
+ *       {@code WriteSlot}. If that key is lost, {@code SlotHistory} finds out whether the write was
+ *       applied.
+ *   <li>{@code ExpiringWrite} and {@code TtlLeases} implement the {@code ttl} option. {@code
+ *       LatestLeases} remembers each key's previous lease, so that it can be revoked.
  * </ul>
  */
 @NullMarked
