@@ -40,7 +40,7 @@ record SlotHistory(WriteSlot slot, Supplier<Calls> calls) {
    * @param high a revision at which the slot is already lost
    */
   private CompletableFuture<SlotReading> search(long low, SlotState withoutMark, long high) {
-    // This is also true after a restore, if the store has not yet reached the slot's revision.
+    // After a restore, high can be below low, if the store has not reached the slot's revision.
     if (high - low <= 1) {
       return CompletableFuture.completedFuture(
           new SlotReading(withoutMark, ResponseHeader.getDefaultInstance(), slot));

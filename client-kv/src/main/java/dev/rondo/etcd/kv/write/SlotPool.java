@@ -185,8 +185,8 @@ final class SlotPool implements BeforeClose {
   }
 
   /**
-   * Takes back a slot for reuse. No attempt of the slot's last write may be able to take effect any
-   * more.
+   * Takes back a slot for reuse. Call this method only if no attempt of the slot's last write can
+   * still be applied.
    */
   void release(WriteSlot slot) {
     putBack(slot);
