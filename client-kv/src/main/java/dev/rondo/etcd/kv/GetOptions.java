@@ -82,7 +82,7 @@ public final class GetOptions {
       throw new IllegalArgumentException(
           "after(...) requires sorting by KEY, but the sort target was " + request.getSortTarget());
     }
-    if (request.getCountOnly() && hasBounds(request)) {
+    if (request.getCountOnly() && hasRevisionFilters(request)) {
       throw new IllegalArgumentException(
           "countOnly cannot be combined with revision filters,"
               + " because etcd always counts the whole range");
@@ -90,7 +90,7 @@ public final class GetOptions {
     return new ChosenGet(request, get.after);
   }
 
-  private static boolean hasBounds(RangeRequest request) {
+  private static boolean hasRevisionFilters(RangeRequest request) {
     return request.getMinModRevision() != 0
         || request.getMaxModRevision() != 0
         || request.getMinCreateRevision() != 0

@@ -30,12 +30,13 @@ final class MissingSeparatorWarning {
    */
   private static String caller() {
     return StackWalker.getInstance()
-        .walk(frames -> frames.filter(frame -> isOfApplication(frame.getClassName())).findFirst())
+        .walk(
+            frames -> frames.filter(frame -> isApplicationClass(frame.getClassName())).findFirst())
         .map(Object::toString)
         .orElse("an unknown location");
   }
 
-  private static boolean isOfApplication(String className) {
+  private static boolean isApplicationClass(String className) {
     return !className.startsWith(KvClient.class.getPackageName()) && !className.startsWith("java.");
   }
 }

@@ -211,8 +211,8 @@ final class ExactlyOnceWrite {
       giveUp(slot, last);
     } else {
       caller.then(
-          close(slot),
-          reading -> closed(slot, reading, last),
+          voidSlot(slot),
+          reading -> voided(slot, reading, last),
           again -> giveUp(slot, hasCode(again, Code.CLOSED) ? again : last));
     }
   }
@@ -221,9 +221,9 @@ final class ExactlyOnceWrite {
    * Voids the slot, so that no delayed attempt of the write can be applied, and returns the slot's
    * state. If etcd is out of space, deletes the slot instead.
    */
-  private CompletableFuture<SlotReading> close(WriteSlot slot) {
+  private CompletableFuture<SlotReading> voidSlot(WriteSlot slot) {
     CompletableFuture<SlotReading> marked =
-        caller.calls().call(WriteSlot.rpc(operation), slot.closing(), slot::read);
+        caller.calls().call(WriteSlot.rpc(operation), slot.voiding(), slot::read);
     return marked.exceptionallyCompose(
         failure ->
             hasCode(failure, Code.NO_SPACE)
@@ -231,7 +231,7 @@ final class ExactlyOnceWrite {
                 : marked);
   }
 
-  private void closed(WriteSlot slot, SlotReading reading, EtcdException last) {
+  private void voided(WriteSlot slot, SlotReading reading, EtcdException last) {
     switch (reading.state()) {
       case THEN, ELSE -> {
         pool.release(reading.next());
@@ -264,7 +264,7 @@ final class ExactlyOnceWrite {
         failure -> {
           pool.release(pool.replaceLost(slot));
           caller.fail(
-              pastUnknown(
+              slotHistoryUnavailable(
                   pool.isClosed()
                       ? "the client was closed, which deleted the write's slot"
                           + " (the helper key for exactlyOnce)"
@@ -282,7 +282,7 @@ final class ExactlyOnceWrite {
     } else if (found.state() == SlotState.LOST && last.outcome() == WriteOutcome.UNKNOWN) {
       pool.release(next);
       caller.fail(
-          pastUnknown(
+          slotHistoryUnavailable(
               "an attempt got no response, and the write's slot (the helper key for exactlyOnce)"
                   + " has been deleted and compacted",
               last));
@@ -293,7 +293,7 @@ final class ExactlyOnceWrite {
     }
   }
 
-  private EtcdException pastUnknown(String why, Throwable cause) {
+  private EtcdException slotHistoryUnavailable(String why, Throwable cause) {
     String detail =
         why
             + ". The write may have been applied already, but cannot be applied later:"
@@ -302,7 +302,7 @@ final class ExactlyOnceWrite {
   }
 
   private void giveUp(WriteSlot slot, Throwable failure) {
-    pool.closeAndRelease(slot);
+    pool.voidAndRelease(slot);
     failAsUnknown(failure);
   }
 
@@ -333,7 +333,8 @@ final class ExactlyOnceWrite {
     if (hasCode(failure, Code.NO_SPACE) && !hasPut(txn) && !caller.isDone()) {
       pool.warnOfPlainDeletes();
       caller.then(
-          caller.send(step -> new WriteSender(step, guards).sendWithoutSpace(operation, original)),
+          caller.send(
+              step -> new WriteSender(step, guards).sendDeletesWhenOutOfSpace(operation, original)),
           response -> caller.succeed(() -> response),
           caller::fail);
     } else {

@@ -32,7 +32,7 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
   private record KeyAccess(RequestOp.RequestCase kind, ByteString key, ByteString end) {}
 
   /** Returns true if the write needs neither a check before it nor a cache eviction after it. */
-  boolean needNoCall() {
+  boolean needNoExtraCalls() {
     return unchecked().isEmpty() && uncompared(true).isEmpty() && uncompared(false).isEmpty();
   }
 

@@ -47,7 +47,7 @@ public final class OpenEndedDeleteCheck {
       return order.compare(one, other) < 0 ? other : one;
     }
 
-    boolean delete(BranchWrites other) {
+    boolean deletesKeyPutBy(BranchWrites other) {
       return from != null && other.lastPut != null && ORDER.compare(from, other.lastPut) <= 0;
     }
   }
@@ -76,7 +76,7 @@ public final class OpenEndedDeleteCheck {
     BranchWrites all = BranchWrites.NOTHING;
     for (RequestOp op : branch) {
       BranchWrites next = writes(op);
-      if (all.delete(next) || next.delete(all)) {
+      if (all.deletesKeyPutBy(next) || next.deletesKeyPutBy(all)) {
         throw EtcdException.of(
             Code.DUPLICATE_KEY,
             WriteOutcome.NOT_APPLIED,

@@ -62,7 +62,7 @@ final class SlotPool implements BeforeClose {
     /** The lease is revoked when the last write that uses one of its slots has finished. */
     REVOKE,
     /** The lease is left to expire, because a copy of this process may be using it. */
-    LEAVE
+    LET_EXPIRE
   }
 
   private static final class LeaseUse {
@@ -87,7 +87,7 @@ final class SlotPool implements BeforeClose {
 
   private void renew() {
     for (SlotLease lease : leases(fate -> true)) {
-      lease.renew(calls.within(RENEWAL_INTERVAL), () -> retire(lease, LeaseFate.LEAVE));
+      lease.renew(calls.within(RENEWAL_INTERVAL), () -> retire(lease, LeaseFate.LET_EXPIRE));
     }
   }
 
@@ -142,7 +142,7 @@ final class SlotPool implements BeforeClose {
    * of the old lease.
    */
   WriteSlot replaceLost(WriteSlot lost) {
-    retire(lost.lease(), LeaseFate.LEAVE);
+    retire(lost.lease(), LeaseFate.LET_EXPIRE);
     putBack(lost);
     return next();
   }
@@ -158,7 +158,7 @@ final class SlotPool implements BeforeClose {
 
   private synchronized void retire(SlotLease lease, LeaseFate fate) {
     LeaseUse use = leases.get(lease);
-    if (use != null && use.fate != LeaseFate.LEAVE) {
+    if (use != null && use.fate != LeaseFate.LET_EXPIRE) {
       use.fate = fate;
       free.removeIf(slot -> slot.lease() == lease);
       if (use.taken == 0) {
@@ -216,20 +216,20 @@ final class SlotPool implements BeforeClose {
    * Takes back a slot whose write may still be applied. The pool first voids the slot in the
    * background, which prevents that, and only then reuses it.
    */
-  void closeAndRelease(WriteSlot slot) {
+  void voidAndRelease(WriteSlot slot) {
     var unused =
         calls
             .within(SlotLease.TTL)
-            .call(WriteSlot.rpc("txn"), slot.closing(), slot::read)
+            .call(WriteSlot.rpc("txn"), slot.voiding(), slot::read)
             .whenComplete(
-                (closed, failure) -> {
+                (reading, failure) -> {
                   if (failure != null) {
                     discard(slot);
                   } else {
                     release(
-                        closed.state() == WriteSlot.SlotState.LOST
+                        reading.state() == WriteSlot.SlotState.LOST
                             ? replaceLost(slot)
-                            : closed.next());
+                            : reading.next());
                   }
                 });
   }
@@ -262,7 +262,7 @@ final class SlotPool implements BeforeClose {
 
   private CompletableFuture<?> revokeAll() {
     return CompletableFuture.allOf(
-        leases(fate -> fate != LeaseFate.LEAVE).stream()
+        leases(fate -> fate != LeaseFate.LET_EXPIRE).stream()
             .map(lease -> lease.revoke(calls.followUp()))
             .toArray(CompletableFuture<?>[]::new));
   }

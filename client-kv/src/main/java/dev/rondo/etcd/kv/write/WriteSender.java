@@ -110,7 +110,7 @@ public record WriteSender(Calls calls, Guards guards) {
    * sent as a plain delete request, because old etcd versions reject all transactions when they are
    * out of space.
    */
-  CompletableFuture<TxnResponse> sendWithoutSpace(String operation, TxnRequest txn) {
+  CompletableFuture<TxnResponse> sendDeletesWhenOutOfSpace(String operation, TxnRequest txn) {
     Calls once = calls.with(calls.settings().with(call -> call.idempotent(false)));
     if (!guards.isEmpty() || !isSingle(txn) || !txn.getSuccess(0).hasRequestDeleteRange()) {
       return over(once).sendWithoutSlot(operation, txn, Function.identity());
@@ -137,7 +137,7 @@ public record WriteSender(Calls calls, Guards guards) {
     Function<TxnResponse, TxnResponse> withoutGuards =
         response -> guarded.withoutGuards(response).orElseThrow(() -> guards.refusal(operation));
     NestedOperations nested = new NestedOperations(txn, guarded.form());
-    if (nested.needNoCall()) {
+    if (nested.needNoExtraCalls()) {
       return calls.call(rpc, guarded.request(), withoutGuards.andThen(result));
     }
     WriteOperation<T> future = new WriteOperation<>(calls, operation, result);

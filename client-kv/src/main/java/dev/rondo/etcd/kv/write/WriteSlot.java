@@ -117,12 +117,12 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
    * Returns the transaction that voids the slot, so that no attempt of the write can be applied
    * afterwards. It also reads the slot, which shows whether an attempt had already been applied.
    */
-  TxnRequest closing() {
+  TxnRequest voiding() {
     return whenUnchanged().addSuccess(put(mark(SlotState.VOID))).addSuccess(get()).build();
   }
 
   /**
-   * Returns the request that replaces {@link #closing} when etcd is out of space and may reject any
+   * Returns the request that replaces {@link #voiding} when etcd is out of space and may reject any
    * transaction. It deletes the slot and returns the previous value. The drawback is that a retry
    * of this request no longer finds the mark.
    */
