@@ -165,15 +165,15 @@ class GetTest {
   void refusesToCountOneKey() {
     assertThatThrownBy(() -> kv.get("k", get -> get.countOnly()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("countOnly needs a range, was used with a single key");
+        .hasMessage("countOnly cannot be used when reading a single key. Pass a KeyRange instead");
   }
 
   static Stream<Arguments> refused() {
     String noBounds =
-        "countOnly must come without bounds of mod and create revisions,"
-            + " because etcd counts the whole range, was with some";
+        "countOnly cannot be combined with revision filters,"
+            + " because etcd always counts the whole range";
     return Stream.of(
-        refusal(get -> get.limit(-1), "limit must be at least 0, was -1"),
+        refusal(get -> get.limit(-1), "limit must be at least 0, but was -1"),
         refusal(get -> get.countOnly().minModRevision(FIVE), noBounds),
         refusal(get -> get.countOnly().maxModRevision(FIVE), noBounds),
         refusal(get -> get.countOnly().minCreateRevision(FIVE), noBounds),

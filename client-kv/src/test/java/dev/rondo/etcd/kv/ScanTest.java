@@ -238,6 +238,6 @@ class ScanTest {
   void refusesAPageOfNothing() {
     assertThatThrownBy(() -> kv.scan(KeyRange.all(), scan -> scan.pageSize(0)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("pageSize must be at least 1, was 0");
+        .hasMessage("pageSize must be at least 1, but was 0");
   }
 }

@@ -237,11 +237,17 @@ class TxnTest {
 
     assertThatThrownBy(() -> result.get(0))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("result 0 of orElse must be a RangeResult, was a PutResult");
+        .hasMessage(
+            "result 0 of the orElse branch is a PutResult, not a RangeResult."
+                + " Check succeeded() and the index");
     assertThatThrownBy(() -> result.delete(0))
-        .hasMessage("result 0 of orElse must be a DeleteResult, was a PutResult");
+        .hasMessage(
+            "result 0 of the orElse branch is a PutResult, not a DeleteResult."
+                + " Check succeeded() and the index");
     assertThatThrownBy(() -> result.txn(0))
-        .hasMessage("result 0 of orElse must be a TxnResult, was a PutResult");
+        .hasMessage(
+            "result 0 of the orElse branch is a PutResult, not a TxnResult."
+                + " Check succeeded() and the index");
     assertThatThrownBy(() -> result.put(1)).isInstanceOf(IndexOutOfBoundsException.class);
     assertThatThrownBy(() -> result.put(-1)).isInstanceOf(IndexOutOfBoundsException.class);
   }
@@ -262,7 +268,7 @@ class TxnTest {
   void refusesATransactionOfNothing() {
     assertThatThrownBy(() -> kv.txn(Txn.of()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a transaction must have at least one comparison or operation, was empty");
+        .hasMessage("a transaction must have at least one comparison or operation");
     assertThatThrownBy(() -> txn(Txn.when())).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> kv.async().txn(Txn.of())).isInstanceOf(IllegalArgumentException.class);
     assertThat(server.script.calls()).isEmpty();
@@ -272,10 +278,10 @@ class TxnTest {
   void refusesBadPartsWhenTheyAreGiven() {
     assertThatThrownBy(() -> version("k").isEqualTo(-1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("version must be at least 0, was -1");
+        .hasMessage("version must be at least 0, but was -1");
     assertThatThrownBy(() -> put("", "v"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a key must have at least one byte, was empty");
+        .hasMessage("a key must not be empty");
     assertThatThrownBy(() -> missing("")).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> get("k", get -> get.limit(-1)))
         .isInstanceOf(IllegalArgumentException.class);
@@ -322,7 +328,7 @@ class TxnTest {
     assertThatThrownBy(() -> kv.txn(deadly))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.DUPLICATE_KEY))
-        .hasMessageContaining("deletes a range without end");
+        .hasMessageContaining("puts a key inside an open-ended range that it also deletes");
     assertThat(kv.async().txn(deadly)).isCompletedExceptionally();
     assertThat(server.script.received(KVGrpc.getTxnMethod())).isEmpty();
   }

@@ -71,7 +71,7 @@ class WriteTest {
   void refusesAnEmptyKey() {
     assertThatThrownBy(() -> kv.put("", "v"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a key must have at least one byte, was empty");
+        .hasMessage("a key must not be empty");
     assertThat(server.script.calls()).isEmpty();
   }
 
@@ -146,6 +146,6 @@ class WriteTest {
   void refusesToCompactAtNoRevision() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("revision must be at least 1, was 0");
+        .hasMessage("revision must be at least 1, but was 0");
   }
 }

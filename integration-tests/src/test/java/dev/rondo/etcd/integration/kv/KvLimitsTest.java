@@ -97,7 +97,7 @@ class KvLimitsTest {
   void noRevisionCannotBeCompacted() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("revision must be at least 1, was 0");
+        .hasMessage("revision must be at least 1, but was 0");
   }
 
   /**

@@ -114,7 +114,9 @@ class KvTxnTest {
     assertThat(valueOf(c)).isEqualTo("else");
     assertThatThrownBy(() -> done.put(0))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("result 0 of orElse must be a PutResult, was a RangeResult");
+        .hasMessage(
+            "result 0 of the orElse branch is a RangeResult, not a PutResult."
+                + " Check succeeded() and the index");
   }
 
   @Test
@@ -284,7 +286,7 @@ class KvTxnTest {
   void anEmptyTransactionIsRefusedBeforeItIsSent() {
     assertThatThrownBy(() -> kv.txn(Txn.of()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a transaction must have at least one comparison or operation, was empty");
+        .hasMessage("a transaction must have at least one comparison or operation");
   }
 
   @Test

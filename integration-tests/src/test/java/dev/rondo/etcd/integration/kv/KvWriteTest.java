@@ -157,7 +157,7 @@ class KvWriteTest {
   void anEmptyKeyIsRefusedBeforeItIsSent() {
     assertThatThrownBy(() -> kv.put("", "1"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a key must have at least one byte, was empty");
+        .hasMessage("a key must not be empty");
   }
 
   @Test

@@ -56,7 +56,7 @@ class NamespaceSeparatorTest {
     operation.accept(etcd.namespace("tenant-7").kv());
     operation.accept(etcd.kv().namespace("tenant-8"));
 
-    assertThat(log.text().lines().filter(line -> line.contains("ends without a separator")))
+    assertThat(log.text().lines().filter(line -> line.contains("does not end with a separator")))
         .hasSize(warnings)
         .allMatch(line -> line.contains("(NamespaceSeparatorTest.java:"));
     assertThat(log.text()).doesNotContain("tenant");

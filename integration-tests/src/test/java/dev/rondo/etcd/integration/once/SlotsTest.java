@@ -229,7 +229,7 @@ class SlotsTest extends OneMember {
     var full = catchThrowableOfType(EtcdException.class, () -> once.txn(Txn.of(puts(128))));
 
     assertThat(full.code()).isEqualTo(Code.TOO_MANY_OPS);
-    assertThat(full).hasMessageContaining("counts 129 operations, and maxTxnOps is 128");
+    assertThat(full).hasMessageContaining("has 129 operations, but maxTxnOps is 128");
     assertThat(plain.get(KeyRange.all()).kvs()).isEmpty();
     assertThat(once.txn(Txn.of(puts(127))).results()).hasSize(127);
     Txn twoBranches = Txn.when(Compare.missing("key0")).then(puts(126)).orElse(puts(126));

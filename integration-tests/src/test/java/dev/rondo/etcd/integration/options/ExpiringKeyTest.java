@@ -131,7 +131,7 @@ class ExpiringKeyTest {
     EtcdException failure = failureOf(() -> kv.put(key, "1", this::expiring));
 
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
-    assertThat(failure).hasMessageStartingWith("put: no lease was granted for the ttl: ");
+    assertThat(failure).hasMessageStartingWith("put: cannot grant a lease for the ttl option: ");
     assertThat(kv.get(key)).isEmpty();
     assertThat(leasesAfterClose()).isEmpty();
   }
@@ -283,13 +283,13 @@ class ExpiringKeyTest {
   void whatCannotWorkIsRefusedBeforeAnyRequest() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kv.putAll(Map.of(key, "1"), this::expiring))
-        .withMessageStartingWith("putAll grants no lease, was given ttl");
+        .withMessageStartingWith("putAll does not accept ttl");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kv.put(key, "1", put -> put.ttl(TTL).lease(LeaseId.of(7))))
-        .withMessageStartingWith("ttl must come without lease and ignoreLease");
+        .withMessageStartingWith("ttl cannot be combined with lease or ignoreLease");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Op.put(key, "1", put -> put.ignoreLease().ttl(TTL)))
-        .withMessageStartingWith("ttl must come without lease and ignoreLease");
+        .withMessageStartingWith("ttl cannot be combined with lease or ignoreLease");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kv.put(key, "1", put -> put.ttl(Duration.ofMillis(999))))
         .withMessage("ttl must be at least 1 s, but was 999 ms");

@@ -160,7 +160,7 @@ record PagingTest(SingleMember member) {
                     .get(
                         KeyRange.all(),
                         get -> get.after("a").sort(SortTarget.MOD, SortOrder.ASCEND)))
-        .withMessage("after needs the order of keys, was with a sort by MOD");
+        .withMessage("after(...) requires sorting by KEY, but the sort target was MOD");
   }
 
   private static List<Bytes> keysOf(RangeResult page) {
