@@ -66,8 +66,9 @@ final class HiddenProperties {
 
   private static String warning(
       String name, EtcdPropertySource source, ConfigurationProperty winner) {
-    return ("%s from %s has no effect, because %s overrides it. Set rondo.etcd.config.profiles-first"
-            + " to true to let profile folders win, or to false to keep the current precedence")
+    return ("%s from %s has no effect, because %s overrides it."
+            + " Set rondo.etcd.config.profiles-first to true to let profile folders win,"
+            + " or to false to keep the current precedence")
         .formatted(name, source.getOrigin(name), winner.getOrigin());
   }
 }

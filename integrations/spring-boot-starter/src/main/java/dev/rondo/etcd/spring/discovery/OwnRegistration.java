@@ -84,7 +84,8 @@ final class OwnRegistration implements Registration {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the application has no URI, because no server has started yet and rondo.etcd.registry.port is not set"))
+                    "the application has no URI, because no server has started yet"
+                        + " and rondo.etcd.registry.port is not set"))
         .getUri();
   }
 

@@ -27,7 +27,8 @@ final class ResolverInstaller
     } catch (IllegalStateException taken) {
       // The application may have its own resolver, and not need this one.
       log.warn(
-          "no resolver for gRPC was installed: {}. In Spring Boot, set the scheme with {}.grpc-scheme",
+          "no resolver for gRPC was installed: {}."
+              + " In Spring Boot, set the scheme with {}.grpc-scheme",
           taken.getMessage(),
           RegistryProperties.PREFIX);
       return () -> {};

@@ -61,7 +61,8 @@ final class CloudRefresh implements BeanRefresh {
         warnWithoutValues(e);
       } else {
         LOG.warn(
-            "A listener of Spring Cloud's refresh has failed. The new configuration is in effect regardless",
+            "A listener of Spring Cloud's refresh has failed."
+                + " The new configuration is in effect regardless",
             e);
       }
     }

@@ -75,7 +75,7 @@ final class YamlExpansion {
       Size target = anchors.get(anchor);
       if (target == null) {
         throw key.refused(
-            "is not valid YAML at line %s: an alias refers to its own parent or to an unknown anchor"
+            "is not valid YAML at line %s: an alias refers to its own parent or a missing anchor"
                 .formatted(event.getStartMark().getLine() + 1));
       }
       return spend(target, pathLength);
