@@ -4,14 +4,27 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 
 /**
- * Changes the builder of the {@link Etcd} bean after {@code rondo.etcd.*} was applied.
+ * A callback that customizes the builder of the starter's {@link Etcd} bean, after the {@code
+ * rondo.etcd.*} properties have been applied. Use it for settings that no property can express,
+ * such as an executor or a listener.
  *
- * <p>Declare it as a bean, or name its class in {@code META-INF/spring.factories}. With {@code
- * spring.config.import=etcd:} the client is built before any bean exists. Then only the second way
- * works, and a bean of this type stops the start.
+ * <pre>{@code
+ * @Bean
+ * EtcdBuilderCustomizer etcdExecutor(Executor executor) {
+ *   return builder -> builder.executor(executor);
+ * }
+ * }</pre>
+ *
+ * <p>Declare the customizer as a bean, or list its class in {@code META-INF/spring.factories}. If
+ * the application uses {@code spring.config.import=etcd:}, the client is built before any bean
+ * exists. In that case you must use {@code spring.factories}, and a bean of this type makes startup
+ * fail.
  */
 @FunctionalInterface
 public interface EtcdBuilderCustomizer {
-  /** Changes settings of {@code builder}. The starter builds the client. */
+  /**
+   * Changes the settings of {@code builder}. Do not call {@code build()}, because the starter
+   * builds the client afterwards.
+   */
   void customize(ConnectionBuilder<Etcd> builder);
 }

@@ -4,8 +4,13 @@ import java.util.List;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 
 /**
- * Says where etcd is. A bean of this type takes the place of {@code rondo.etcd.endpoints}, {@code
- * discovery} and {@code follow-members}. The other properties still apply.
+ * Supplies the etcd endpoints from code instead of from properties. A bean of this type replaces
+ * {@code rondo.etcd.endpoints}, {@code rondo.etcd.discovery.*} and {@code
+ * rondo.etcd.follow-members.*}. All other properties still apply.
+ *
+ * <p>If the application uses {@code spring.config.import=etcd:}, the client connects before any
+ * bean exists. Startup then fails if this bean's endpoints differ from {@code
+ * rondo.etcd.endpoints}.
  */
 @FunctionalInterface
 public interface EtcdConnectionDetails extends ConnectionDetails {

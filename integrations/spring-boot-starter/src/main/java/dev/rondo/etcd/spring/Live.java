@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.Subscription;
 import java.util.function.Consumer;
 
 /**
- * A {@code @ConfigurationProperties} record that follows the configuration imported from etcd.
- * Inject it with the record's type. Safe for use by multiple threads.
+ * A holder for a {@code @ConfigurationProperties} record that is updated when the configuration in
+ * etcd changes. Inject it with the record's class as the type argument. Thread-safe.
  *
  * <pre>{@code
  * Orders(Live<Limits> limits) {
@@ -13,24 +13,31 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>The record is bound from the whole environment, with the keys of one revision, and replaced as
- * a whole. If it cannot be bound or is not valid, the revision is refused and the last good record
- * stays. It also follows a refresh by Spring Cloud. Without {@code spring.config.import=etcd:} it
- * never changes.
+ * <p>The record is bound from all property sources of the application, not only from etcd. Its
+ * values from etcd all come from a single revision, and the record is replaced as a whole, so it
+ * never reflects only part of an etcd transaction. If the record cannot be bound or fails
+ * validation, the starter rejects the new revision and keeps the last valid record.
  *
- * @param <T> a record with {@code @ConfigurationProperties}, which need not be a bean
+ * <p>A Spring Cloud refresh also updates the record. Without {@code spring.config.import=etcd:},
+ * the record never changes.
+ *
+ * @param <T> a record class annotated with {@code @ConfigurationProperties}. It does not have to be
+ *     registered as a bean.
  */
 public interface Live<T extends Record> {
   /**
-   * Returns the current record, without a request or a lock. Call it once for each unit of work:
-   * two calls may return records of different revisions.
+   * Returns the current record, without contacting etcd or taking a lock. Two calls may return
+   * records from different revisions, so call this method once for each unit of work, such as a
+   * request.
    */
   T get();
 
   /**
-   * Adds a listener for each new record that is not equal to the one before it. Listeners run one
-   * at a time, on the thread that applies changes, so the next change waits for them. What they
-   * throw is logged.
+   * Adds a listener that is called with each new record, unless the new record equals the previous
+   * one. Listeners run one at a time on the thread that applies configuration changes, so a slow
+   * listener delays the next change. If a listener throws an exception, the starter logs it.
+   *
+   * @return a subscription that removes the listener when it is closed
    */
   Subscription onChange(Consumer<? super T> listener);
 }

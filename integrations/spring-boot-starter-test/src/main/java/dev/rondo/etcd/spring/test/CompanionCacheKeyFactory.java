@@ -10,7 +10,10 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
-/** Keeps tests that ask for different clusters from sharing an application context. */
+/**
+ * Adds the {@link WithEtcd} settings to Spring's context cache key, so that tests with different
+ * cluster settings do not share an application context.
+ */
 final class CompanionCacheKeyFactory implements ContextCustomizerFactory {
   @Override
   public @Nullable ContextCustomizer createContextCustomizer(
@@ -19,7 +22,10 @@ final class CompanionCacheKeyFactory implements ContextCustomizerFactory {
     return wanted == null ? null : new CacheKey(wanted.members(), CompanionStarter.keys(wanted));
   }
 
-  /** Spring compares the customizers of two tests to decide whether they share a context. */
+  /**
+   * The settings as a cache key. Spring compares the context customizers of two tests to decide
+   * whether the tests can share a context.
+   */
   private record CacheKey(int members, Map<String, String> keys) implements ContextCustomizer {
     @Override
     public void customizeContext(

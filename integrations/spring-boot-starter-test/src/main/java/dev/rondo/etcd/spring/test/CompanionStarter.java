@@ -19,16 +19,18 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
- * Starts the cluster of a test. The hooks of Spring's test framework run after the import, so this
- * is a listener of the application, whose main class is the test class.
+ * Starts the companion cluster for a test that is annotated with {@link WithEtcd}. This is an
+ * application listener, because the hooks of Spring's test framework run after the configuration
+ * import, which already needs the cluster. The listener finds the annotation on the application's
+ * main class, which is the test class.
  */
 final class CompanionStarter implements ApplicationListener<SpringApplicationEvent>, Ordered {
   static final String BEAN = "etcdCompanionCluster";
   static final String SOURCE = "@WithEtcd";
 
-  private @Nullable CompanionCluster cluster; // until the application has started
+  private @Nullable CompanionCluster cluster; // kept only until the application has started
 
-  /** After the files are read, and before the import. */
+  /** Runs after the configuration files have been read, and before the import from etcd. */
   @Override
   public int getOrder() {
     return EnvironmentPostProcessorApplicationListener.DEFAULT_ORDER + 1;
@@ -49,7 +51,7 @@ final class CompanionStarter implements ApplicationListener<SpringApplicationEve
       var beans =
           (DefaultSingletonBeanRegistry) initialized.getApplicationContext().getBeanFactory();
       beans.registerSingleton(BEAN, cluster);
-      beans.registerDisposableBean(BEAN, cluster::close); // the first one is closed last
+      beans.registerDisposableBean(BEAN, cluster::close); // registered first, so closed last
     } else if (cluster != null && event instanceof ApplicationFailedEvent) {
       cluster.close();
     } else if (event instanceof ApplicationStartedEvent) {
@@ -70,11 +72,11 @@ final class CompanionStarter implements ApplicationListener<SpringApplicationEve
                 "true",
                 "rondo.etcd.endpoints",
                 String.join(",", cluster.endpoints()))));
-    // No caller outlives this cluster, so there is nobody to wait for at the end.
+    // Skip the drain time at shutdown, because no caller outlives this cluster.
     sources.addLast(
         new MapPropertySource(
             SOURCE + " registry", Map.of("rondo.etcd.registry.drain-time", "0s")));
-    // Spring Boot is about to reset the level that the companion has set.
+    // The companion server has set this log level itself, but Spring Boot is about to reset it.
     sources.addLast(
         new MapPropertySource(
             SOURCE + " logging", Map.of("logging.level.org.apache.ratis", "error")));

@@ -5,11 +5,14 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
 import org.springframework.test.context.support.DirtiesContextTestExecutionListener;
 
-/** Ends the faults that a test has left in its cluster. */
+/**
+ * Repairs the companion cluster after each test method, so that injected faults do not affect the
+ * next test.
+ */
 final class FaultReset extends AbstractTestExecutionListener {
   /**
-   * After a test, listeners run in reverse. So {@code @DirtiesContext} has closed its context by
-   * then.
+   * Makes this listener run after {@code @DirtiesContext} has closed the context, so that a closed
+   * cluster is not repaired. After a test, Spring calls the listeners in reverse order.
    */
   @Override
   public int getOrder() {

@@ -12,15 +12,31 @@ import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
- * Starts a {@link CompanionCluster} for a {@code @SpringBootTest}, and sets {@code
- * rondo.etcd.endpoints} before {@code spring.config.import=etcd:} reads them. It turns the starter
- * on, even if {@code rondo.etcd.enabled} is false for other tests. In a slice, such as
- * {@code @WebMvcTest}, it also adds the client and live records.
+ * Gives a Spring Boot test its own etcd-compatible cluster, a {@link CompanionCluster} that runs
+ * inside the test's JVM.
  *
- * <p>The cluster is a bean, so a test can inject it and cause faults. It lives as long as its
+ * <pre>{@code
+ * @SpringBootTest
+ * @WithEtcd(members = 3, keys = "orders/17=paid")
+ * class ShopTest {
+ *   @Test
+ *   void survivesLeaderLoss(@Autowired Etcd etcd, @Autowired CompanionCluster cluster) {
+ *     cluster.awaitLeader().kill();
+ *     assertTrue(etcd.kv().get("orders/17").isPresent());
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>The annotation sets {@code rondo.etcd.endpoints} before {@code spring.config.import=etcd:}
+ * needs them. It also enables the starter, even if you have set {@code rondo.etcd.enabled=false}
+ * for your other tests. In a test slice such as {@code @WebMvcTest}, it also adds the {@code Etcd}
+ * bean and support for {@code Live} records.
+ *
+ * <p>The cluster is a bean, so a test can inject it and cause faults. It lives as long as the
  * application context, which Spring shares between test classes with the same configuration. Keys
- * stay from test to test, but faults do not: after each test, the cluster is {@linkplain
- * CompanionCluster#repair repaired}. A member that a test has removed stays down.
+ * therefore remain from one test to the next. Faults do not, because the cluster is {@linkplain
+ * CompanionCluster#repair repaired} after each test. A member that a test has removed from the
+ * cluster stays down.
  */
 @Documented
 @Inherited
@@ -28,12 +44,12 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 @Target(ElementType.TYPE)
 @ImportAutoConfiguration({EtcdAutoConfiguration.class, EtcdLiveAutoConfiguration.class})
 public @interface WithEtcd {
-  /** Returns the number of members. */
+  /** Returns the number of members in the cluster. */
   int members() default 1;
 
   /**
-   * Returns what is put before the application starts, each as {@code key=value}, such as {@code
-   * config/application/shop.max-items=5}.
+   * Returns the keys to write before the application starts. Each entry has the form {@code
+   * key=value}, such as {@code config/application/shop.max-items=5}.
    */
   String[] keys() default {};
 }

@@ -1,6 +1,6 @@
 /**
- * An etcd-compatible cluster for tests with Spring Boot; see {@link
- * dev.rondo.etcd.spring.test.WithEtcd}.
+ * Test support for Spring Boot applications that use etcd. Start with {@link
+ * dev.rondo.etcd.spring.test.WithEtcd}, which gives a test its own etcd-compatible cluster.
  */
 @NullMarked
 package dev.rondo.etcd.spring.test;

@@ -19,13 +19,16 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 
-/** Declares the {@link Etcd} bean: the client of the import if there is one, or else a new one. */
+/**
+ * Declares the {@link Etcd} bean. If the application imports configuration from etcd, the bean is
+ * the client that the import has already opened. Otherwise it is a new client.
+ */
 @AutoConfiguration
 @Conditional(WhenEnabled.class)
 @EnableConfigurationProperties(EtcdProperties.class)
 public final class EtcdAutoConfiguration {
   @Bean
-  @Lazy(false) // the import's client needs new certificates even if no bean asks for it
+  @Lazy(false) // the import's client needs certificate updates even if no bean injects it
   @ConditionalOnMissingBean
   Etcd etcd(
       EtcdProperties properties,
@@ -36,7 +39,7 @@ public final class EtcdAutoConfiguration {
       ApplicationContext context) {
     var tls =
         new BundleTls(properties.ssl(), bundles.getIfAvailable(DefaultSslBundleRegistry::new));
-    EtcdImport imported = imports.getIfAvailable(); // also of a parent that has no Etcd bean
+    EtcdImport imported = imports.getIfAvailable(); // also finds a parent context's import
     Etcd etcd;
     if (imported == null) {
       etcd =

@@ -15,7 +15,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-/** Adds {@code etcd} to the health of the application, but to neither of its probes. */
+/**
+ * Adds the component {@code etcd} to Actuator's health endpoint. The component is in neither the
+ * liveness group nor the readiness group.
+ */
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
 @Conditional(WhenEnabled.class)
 @ConditionalOnClass(HealthIndicator.class)

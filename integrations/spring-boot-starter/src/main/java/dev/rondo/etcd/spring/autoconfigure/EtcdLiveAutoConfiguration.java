@@ -26,11 +26,15 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.core.ResolvableType;
 
-/** Lets beans inject {@link Live} records, and keeps the imported configuration up to date. */
+/**
+ * Lets beans inject {@link Live} records, and keeps the configuration that is imported from etcd up
+ * to date.
+ */
 @AutoConfiguration
 public final class EtcdLiveAutoConfiguration {
   /**
-   * One for each environment: a child context that shares its parent's has no import of its own.
+   * Declares one {@code LiveRecords} per environment. A child context that shares its parent's
+   * environment has no import of its own, so it reuses the parent's bean.
    */
   @Bean
   LiveRecords etcdLiveRecords(ConfigurableApplicationContext context) {
@@ -43,12 +47,15 @@ public final class EtcdLiveAutoConfiguration {
     return new LiveRecords(context);
   }
 
-  /** A prototype, so that Spring asks for each place where a {@code Live} is injected. */
+  /**
+   * Has prototype scope so that Spring calls this method for each injection point, which determines
+   * the record type.
+   */
   @Bean
   @Scope(BeanDefinition.SCOPE_PROTOTYPE)
   <T extends Record> Live<T> etcdLiveRecord(LiveRecords records, InjectionPoint place) {
     ResolvableType wanted = ((DependencyDescriptor) place).getResolvableType().as(Live.class);
-    @SuppressWarnings("unchecked") // T is what the place declares
+    @SuppressWarnings("unchecked") // T is the type that the injection point declares
     var type = (Class<T>) wanted.getGeneric().resolve(Record.class);
     return records.of(type);
   }
@@ -68,7 +75,7 @@ public final class EtcdLiveAutoConfiguration {
         .orElse(event -> {});
   }
 
-  /** A class of its own, which is loaded only if the application has micrometer-core. */
+  /** A separate class, so that it is loaded only if micrometer-core is on the class path. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(MeterBinder.class)
   static final class StaleGaugeConfiguration {

@@ -19,8 +19,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Declares a {@link LockRegistry} if there is none. It comes last, so that it does not displace the
- * registry of another starter.
+ * Declares a {@link LockRegistry} bean unless the application already has one. This
+ * auto-configuration runs last, so that another starter's registry takes priority.
  */
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)

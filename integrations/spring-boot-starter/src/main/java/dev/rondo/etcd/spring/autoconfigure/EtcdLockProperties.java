@@ -5,11 +5,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties of the lock registry.
+ * The properties of the lock registry for Spring Integration.
  *
- * @param enabled Whether to declare a LockRegistry if the application has Spring Integration.
- * @param prefix Prefix of the keys of the locks. May be empty.
- * @param ttl How long others wait for the locks of a process that has crashed.
+ * @param enabled Whether to declare an etcd LockRegistry bean if Spring Integration is on the class
+ *     path.
+ * @param prefix Key prefix of the locks. Applications with the same prefix share their locks. An
+ *     empty value means that there is no prefix.
+ * @param ttl Time to live (TTL) of the locks, which is how long other processes have to wait for a
+ *     lock whose holder has crashed.
  */
 @ConfigurationProperties(EtcdLockProperties.PREFIX)
 record EtcdLockProperties(

@@ -17,7 +17,10 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** Reports the calls and the state of the client to the registries that the application has. */
+/**
+ * Reports the client's calls and state to the application's Micrometer observation registry and
+ * meter registries.
+ */
 @AutoConfiguration(
     after = EtcdAutoConfiguration.class,
     afterName =
@@ -27,17 +30,20 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnSingleCandidate(Etcd.class)
 public final class EtcdMicrometerAutoConfiguration {
   @Bean
-  @Lazy(false) // no bean asks for it
+  @Lazy(false) // no other bean depends on this one, so a lazy bean would never be created
   @ConditionalOnBean(ObservationRegistry.class)
   Subscription etcdObservationSubscription(Etcd etcd, ObservationRegistry registry) {
     return etcd.connection().addObserver(new EtcdObservations(registry));
   }
 
-  /** A class of its own, which is loaded only if the application has micrometer-core. */
+  /** A separate class, so that it is loaded only if micrometer-core is on the class path. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(MeterBinder.class)
   static final class MeterConfiguration {
-    /** Spring Boot binds it to the registries. Without one it does nothing. */
+    /**
+     * Spring Boot binds this bean to the meter registries. If there is no registry, the bean does
+     * nothing.
+     */
     @Bean
     @ConditionalOnMissingBean
     EtcdMetrics etcdMetrics(Etcd etcd) {

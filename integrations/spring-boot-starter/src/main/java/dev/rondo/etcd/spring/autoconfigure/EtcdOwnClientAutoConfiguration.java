@@ -9,7 +9,11 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-/** Checks the application's own {@link Etcd} beans. It comes first, so that it sees only those. */
+/**
+ * Sets up {@link OwnClientCheck} if the application declares its own {@link Etcd} beans. This
+ * auto-configuration runs before the starter declares its bean, so that its condition sees only the
+ * application's beans.
+ */
 @AutoConfiguration(before = EtcdAutoConfiguration.class)
 @Conditional(WhenEnabled.class)
 @ConditionalOnBean(value = Etcd.class, search = SearchStrategy.CURRENT)

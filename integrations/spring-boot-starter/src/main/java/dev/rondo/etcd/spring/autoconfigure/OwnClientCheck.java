@@ -24,24 +24,33 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Warns if the application's own {@link Etcd} beans turn the starter's features off, or move them
- * to another cluster. It never creates a bean, delays the start or makes it fail.
+ * Warns about two likely mistakes with the application's own {@link Etcd} beans. Several beans
+ * without a primary one turn off the starter's features, such as health and locks. A single bean
+ * for a different cluster moves those features to that cluster.
+ *
+ * <p>The check never creates a bean, delays startup or makes startup fail.
  */
 final class OwnClientCheck
     implements BeanFactoryPostProcessor, ApplicationListener<ApplicationReadyEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(OwnClientCheck.class);
 
-  /** A cluster may be down while the application starts. */
+  /**
+   * Limits how long the check waits for the two member lists. It is long because a cluster may be
+   * down while the application starts.
+   */
   private static final Duration COMPARISON_TIMEOUT = Duration.ofHours(1);
 
   private final ApplicationContext context;
-  private @Nullable String onlyBean; // null if there are several, or if it is primary
+  private @Nullable String onlyBean; // null if there are several beans, or a primary one
 
   OwnClientCheck(ApplicationContext context) {
     this.context = context;
   }
 
-  /** Runs before beans are made, because one that needs a missing feature ends the start. */
+  /**
+   * Runs before any bean is created. A bean that needs a disabled feature makes startup fail, so a
+   * later warning would never be logged.
+   */
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     String features = StarterFeature.expectedBy(context);
@@ -75,7 +84,7 @@ final class OwnClientCheck
     }
     try {
       compare(onlyBean);
-    } catch (RuntimeException e) { // without its message, which may quote a URL with a password
+    } catch (RuntimeException e) { // omit the message, which may quote a URL with a password
       LOG.debug(
           "Cannot check which cluster the Etcd bean '{}' connects to: {}",
           onlyBean,
@@ -85,7 +94,8 @@ final class OwnClientCheck
 
   private void compare(String bean) {
     Etcd own = context.getBean(bean, Etcd.class);
-    // Also that of a parent: a child that shares its environment has no import of its own.
+    // This also finds a parent's import, because a child context that shares its parent's
+    // environment has no import of its own.
     EtcdImport imported = context.getBeanProvider(EtcdImport.class).getIfAvailable();
     String features = StarterFeature.expectedBy(context);
     if (imported != null) {
@@ -112,7 +122,11 @@ final class OwnClientCheck
         features);
   }
 
-  /** Compares members, because one cluster may have many addresses, and two the same id. */
+  /**
+   * Runs {@code action} asynchronously if the two clients have neither an address nor a member in
+   * common. It compares members because one cluster may have many addresses, and two clusters may
+   * have the same cluster ID.
+   */
   private static void ifOfTwoClusters(Etcd one, Etcd other, Runnable action) {
     if (Collections.disjoint(addresses(one), addresses(other))) {
       var unused =
@@ -134,7 +148,10 @@ final class OwnClientCheck
         .listLocally();
   }
 
-  /** An empty list proves nothing: its client may still be looking for endpoints in DNS. */
+  /**
+   * Returns false if either list is empty, because a client may still be looking up its endpoints
+   * in DNS.
+   */
   private static boolean haveNoneInCommon(List<?> one, List<?> other) {
     return !one.isEmpty() && !other.isEmpty() && Collections.disjoint(one, other);
   }
@@ -145,7 +162,11 @@ final class OwnClientCheck
         .toList();
   }
 
-  /** Without the import no client has these, and a check is no reason to connect to them. */
+  /**
+   * Returns the addresses in {@code rondo.etcd.endpoints}. Without the import, no client connects
+   * to these addresses. We do not open a connection just for this check, so only addresses can be
+   * compared.
+   */
   private List<String> configuredAddresses() {
     return Binder.get(context.getEnvironment())
         .bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class)
@@ -155,11 +176,13 @@ final class OwnClientCheck
         .toList();
   }
 
-  /** The marks by which Spring chooses among beans of one type. */
+  /**
+   * An {@code Etcd} bean, with the flags that Spring uses to choose among beans of the same type.
+   */
   private record ClientBean(
       String name, boolean isCandidate, boolean isPrimary, boolean isFallback) {
     static ClientBean in(ConfigurableListableBeanFactory beans, String name) {
-      if (!beans.containsBeanDefinition(name)) { // registered as an object
+      if (!beans.containsBeanDefinition(name)) { // a singleton that was registered directly
         return new ClientBean(name, true, false, false);
       }
       BeanDefinition bean = beans.getBeanDefinition(name);

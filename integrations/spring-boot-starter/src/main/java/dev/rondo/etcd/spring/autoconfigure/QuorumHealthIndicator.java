@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Is up if the cluster proves a quorum in time. A connected endpoint alone proves nothing. */
+/**
+ * The Actuator health indicator for etcd. It reports {@code UP} if a quorum check succeeds within
+ * the timeout. Being connected to an endpoint is not enough, because that member may have no
+ * quorum.
+ */
 final class QuorumHealthIndicator extends AbstractHealthIndicator {
   private final Etcd etcd;
   private final Duration timeout;
@@ -52,7 +56,7 @@ final class QuorumHealthIndicator extends AbstractHealthIndicator {
         "members",
         etcd.connection().members().stream().map(QuorumHealthIndicator::details).toList());
     List<Alarm> alarms = etcd.maintenance().knownAlarms();
-    if (!alarms.isEmpty()) { // the status stays up: the application can still read
+    if (!alarms.isEmpty()) { // the status stays UP, because the application can still read
       health.withDetail("alarms", alarms.stream().map(QuorumHealthIndicator::details).toList());
     }
     if (imported != null) {
@@ -78,7 +82,10 @@ final class QuorumHealthIndicator extends AbstractHealthIndicator {
     return details;
   }
 
-  /** A refused revision leaves the status up: a restart would fail on it. */
+  /**
+   * Describes the imported configuration. A rejected revision does not make the status {@code
+   * DOWN}, because that could cause a restart, and startup would fail on the same revision.
+   */
   private static Map<String, Object> details(ConfigStatus status) {
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("state", status.state());

@@ -10,7 +10,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** What the starter builds on the one {@code Etcd} bean, if the application has its library. */
+/**
+ * An optional feature of the starter that needs a single {@code Etcd} bean.
+ *
+ * @param libraryClass the class that must be on the class path for the feature to be available
+ * @param switches the properties that can turn the feature off
+ */
 record StarterFeature(String name, String libraryClass, List<String> switches) {
   static final StarterFeature LOCKS =
       new StarterFeature(
@@ -33,7 +38,10 @@ record StarterFeature(String name, String libraryClass, List<String> switches) {
           "org.springframework.cloud.client.discovery.DiscoveryClient",
           List.of("spring.cloud.discovery.enabled", EtcdProperties.PREFIX + ".registry.enabled"));
 
-  /** Returns the names of the features that the application expects; empty if there are none. */
+  /**
+   * Returns the comma-separated names of the features whose library is present and that are not
+   * turned off, or an empty string if there are none.
+   */
   static String expectedBy(ApplicationContext context) {
     return Stream.of(HEALTH, METRICS, LOCKS, REGISTRY)
         .filter(feature -> ClassUtils.isPresent(feature.libraryClass, context.getClassLoader()))

@@ -1,6 +1,6 @@
 /**
- * Declares the beans, and fits them to Actuator, Micrometer, Spring Cloud and Testcontainers if the
- * application has those. Start with {@code EtcdAutoConfiguration}.
+ * Declares the starter's beans, and integrates them with Actuator, Micrometer, Spring Cloud and
+ * Testcontainers if the application uses those libraries. Start with {@code EtcdAutoConfiguration}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.autoconfigure;

@@ -13,8 +13,10 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.DefaultResourceLoader;
 
 /**
- * Asks Spring Boot whether a document applies to the application. Its rules are not public, so this
- * lets it import the document into a copy of the environment.
+ * Decides whether a document with conditions, such as {@code spring.config.activate.on-profile}, is
+ * active in this application. Spring Boot has no public API for these rules. So this class lets
+ * Spring Boot import the document into a copy of the environment, and checks whether the document
+ * was added.
  */
 final class Activation implements Predicate<PropertySource<?>> {
   private static final Map<String, Object> NO_OTHER_IMPORT =
@@ -31,7 +33,10 @@ final class Activation implements Predicate<PropertySource<?>> {
     this.loader = loader;
   }
 
-  /** Throws what Spring Boot throws for a file with this document. */
+  /**
+   * Returns whether the document is active. If the document is invalid, this throws the same
+   * exception that Spring Boot would throw for a file.
+   */
   @Override
   public boolean test(PropertySource<?> document) {
     ConfigurableEnvironment copy =

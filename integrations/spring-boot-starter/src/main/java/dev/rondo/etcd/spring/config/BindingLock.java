@@ -11,8 +11,10 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * Holds a new revision back while Spring binds a {@code @ConfigurationProperties} bean. Lazy,
- * prototype and refresh-scoped beans are bound on any thread, one property after the other.
+ * Delays the installation of a new revision while Spring is binding a
+ * {@code @ConfigurationProperties} bean. Lazy, prototype and refresh-scoped beans can be bound on
+ * any thread, one property at a time. Without this lock, such a bean could get values from two
+ * revisions.
  */
 public final class BindingLock implements ConfigurationPropertiesBindHandlerAdvisor {
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -31,7 +33,10 @@ public final class BindingLock implements ConfigurationPropertiesBindHandlerAdvi
     return new LockingHandler(parent);
   }
 
-  /** Serves one binding, which ends with {@code onFinish}, {@code onFailure} or both. */
+  /**
+   * Holds the read lock during one binding. Spring ends a binding by calling {@code onFinish},
+   * {@code onFailure} or both.
+   */
   private final class LockingHandler extends AbstractBindHandler {
     private boolean isLocked;
 

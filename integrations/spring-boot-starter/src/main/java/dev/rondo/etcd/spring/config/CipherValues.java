@@ -15,8 +15,9 @@ import org.springframework.security.crypto.encrypt.TextEncryptor;
 import org.springframework.util.ClassUtils;
 
 /**
- * Lets Spring Cloud decrypt {@code {cipher}} values once more, now that etcd is among the sources.
- * It puts the clear values of all sources into one more, which overrides them.
+ * Runs Spring Cloud's decryption of {@code {cipher}} values again, after the property sources from
+ * etcd have been added. Spring Cloud collects the decrypted values from all sources in one
+ * additional source, which overrides the encrypted values.
  */
 final class CipherValues {
   static final String SOURCE = "decrypted";
@@ -30,7 +31,7 @@ final class CipherValues {
         .allMatch(name -> ClassUtils.isPresent(name, loader));
   }
 
-  /** Replaces the source of clear values in the environment of {@code trial}. */
+  /** Rebuilds the property source with the decrypted values in the environment of {@code trial}. */
   static void decrypt(Trial trial, BeanFactory beans) {
     ConfigurableEnvironment environment = trial.environment();
     if (environment.getPropertySources().contains(SOURCE)
@@ -47,7 +48,7 @@ final class CipherValues {
         .isPresent();
   }
 
-  /** A class of its own, which is loaded only if the application has Spring Cloud. */
+  /** A separate class, so that it is loaded only if Spring Cloud is on the class path. */
   private static final class Decryptor extends DecryptEnvironmentPostProcessor {
     private final Trial trial;
 
@@ -57,7 +58,8 @@ final class CipherValues {
 
     void replaceClearValues(BeanFactory beans) {
       if (TextEncryptorUtils.isLegacyBootstrap(trial.environment())) {
-        // At the start there is no such bean yet, and Spring Cloud runs it after the import.
+        // During startup, the initializer is not a bean yet. That is fine, because Spring Cloud
+        // then runs the initializer itself, after the import.
         beans
             .getBeanProvider(EnvironmentDecryptApplicationInitializer.class)
             .ifAvailable(initializer -> replace(copy -> run(initializer, copy)));
@@ -87,7 +89,7 @@ final class CipherValues {
       context.setEnvironment(environment);
       try {
         initializer.initialize(context);
-      } catch (IllegalStateException e) { // only its message says which one it is
+      } catch (IllegalStateException e) { // only the message identifies the property
         throw trial.undecryptable(
             trial.changed().stream().filter(name -> isCipher(name, environment)).toList());
       }
@@ -97,12 +99,12 @@ final class CipherValues {
     protected String decrypt(TextEncryptor encryptor, String name, String cipher) {
       try {
         return super.decrypt(encryptor, name, cipher);
-      } catch (IllegalStateException e) { // its cause may quote the value
+      } catch (IllegalStateException e) { // omit the cause, which may quote the value
         PropertySource<?> clear = trial.environment().getPropertySources().get(SOURCE);
         if (trial.changed().contains(name) || (clear != null && clear.containsProperty(name))) {
           throw trial.undecryptable(List.of(name));
         }
-        return cipher; // of a source that came after the post-processors, and was never decrypted
+        return cipher; // never decrypted, because its source was added after the post-processors
       }
     }
   }

@@ -21,8 +21,9 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Applies changes on a thread of its own, from the end of the start until the shutdown begins. So
- * the beans of the start all see one revision.
+ * Applies configuration changes from etcd to the running application, on a dedicated thread. The
+ * thread starts when the context has been refreshed, so all beans that are created during startup
+ * see the same revision. It stops when the context begins to close.
  */
 public final class ConfigFollower implements ApplicationListener<ApplicationContextEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
@@ -34,21 +35,21 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private final BeanRefresh refresh;
   private final EnvironmentUpdater updater;
   private final Thread thread = newThread(this::follow);
-  private volatile boolean isClosed; // a listener may swallow the interrupt
+  private volatile boolean isClosed; // needed because a listener may swallow the interrupt
 
-  private volatile @Nullable Code outage; // why the last read failed
+  private volatile @Nullable Code outage; // why the last read failed, or null if it succeeded
 
-  // Guarded by the lock of the refresh.
-  private List<ConfigFolder> lastTried = List.of(); // the status tells what became of them
-  private boolean hasRefreshRead; // until the event that ends that refresh
+  // These two fields are guarded by the lock of BeanRefresh.exclusively.
+  private List<ConfigFolder> lastTried = List.of(); // whether applied or rejected
+  private boolean hasRefreshRead; // the current Spring Cloud refresh has already read etcd
 
-  /** Creates a follower that begins with what the import has loaded. */
+  /** Creates a follower that starts from the revision that the import has loaded. */
   public ConfigFollower(
       ConfigurableApplicationContext context,
       EtcdImport imported,
       LiveRecords records,
       BindingLock bindings) {
-    imported.refuseLateSettings(context); // also if the application has its own client
+    imported.refuseLateSettings(context); // also needed if the application has its own Etcd bean
     this.context = context;
     this.imported = imported;
     this.folders = imported.folders();
@@ -56,8 +57,11 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     this.updater = new EnvironmentUpdater(context, imported.sources(), records, bindings, refresh);
   }
 
-  /** The thread takes only the class loader from the one that starts the application. */
-  @SuppressWarnings("ThreadPriorityCheck") // restores the default
+  /**
+   * Creates a daemon thread that inherits the context class loader from the calling thread, but not
+   * its priority or its thread-local values.
+   */
+  @SuppressWarnings("ThreadPriorityCheck") // sets the default priority
   private static Thread newThread(Runnable task) {
     ThreadGroup group = Thread.currentThread().getThreadGroup();
     while (group.getMaxPriority() < Thread.NORM_PRIORITY && group.getParent() != null) {
@@ -92,7 +96,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         folders.awaitChange();
         if (folders.isWatching()) {
           applyNewest();
-        } else { // a refresh may read too
+        } else { // a Spring Cloud refresh may read at the same time, so hold the lock while reading
           refresh.exclusively(this::applyNewest);
         }
         if (imported.status().state() == State.UNREADABLE) {
@@ -100,13 +104,17 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         }
       } catch (InterruptedException e) {
         LOG.debug("Interrupted while waiting for etcd", e); // by stop(), or by a listener
-      } catch (RuntimeException e) { // such as of a context that is closing
+      } catch (RuntimeException e) { // for example, because the context is closing
         refuse(e);
       }
     }
   }
 
-  /** Only a refresh that loads this import again gets here. Others just publish their event. */
+  /**
+   * Reads etcd during a Spring Cloud refresh, if watching is off. This is called only by a refresh
+   * that reloads this import. Other refreshes just publish their event, and {@link #applyAgain}
+   * then requests the read.
+   */
   private void readForRefresh() {
     applyNewest();
     hasRefreshRead = true;
@@ -134,7 +142,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   }
 
   private void applyIfNew(ConfigSnapshot snapshot) {
-    if (!snapshot.folders().equals(lastTried)) { // several watches may signal one transaction
+    if (!snapshot.folders().equals(lastTried)) { // one transaction can trigger several watches
       lastTried = snapshot.folders();
       if (apply(snapshot)) {
         imported.setStatus(ConfigStatus.current(snapshot.revision()));
@@ -143,8 +151,10 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   }
 
   /**
-   * Follows a change of other sources: records may read them, Spring Cloud may have decrypted
-   * without etcd, and a revision that was refused may be good now.
+   * Applies the installed revision again after other property sources have changed, for example in
+   * a Spring Cloud refresh. There are three reasons. Live records may depend on those sources.
+   * Spring Cloud may have rebuilt its decrypted values without the sources from etcd. And a
+   * rejected revision may have become valid, so etcd is read again in that case.
    */
   private void applyAgain() {
     refresh.exclusively(
@@ -159,14 +169,14 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         });
   }
 
-  /** Returns whether the revision was good. */
+  /** Returns true if the revision was applied, and false if it was rejected. */
   private boolean apply(ConfigSnapshot snapshot) {
     try {
       updater.apply(snapshot);
       return true;
     } catch (EtcdConfigurationException e) {
       refuse(String.valueOf(e.getMessage()));
-    } catch (RuntimeException | Error e) { // of the application's converters
+    } catch (RuntimeException | Error e) { // for example, from the application's converters
       refuse(e);
     }
     return false;
@@ -200,15 +210,16 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
           "Keeping the configuration until etcd can be read: "
               + failure.getMessage()
               + ". The starter keeps retrying",
-          failure.code() == Code.CANCELLED ? failure.getCause() : null); // from an interceptor
+          // an interceptor's exception
+          failure.code() == Code.CANCELLED ? failure.getCause() : null);
     }
     outage = failure.code();
   }
 
-  /** Stops following, without waiting for etcd or for a listener. */
+  /** Stops applying changes, without waiting for etcd or for a running listener. */
   private void stop() {
     isClosed = true;
-    if (!thread.equals(Thread.currentThread())) { // a listener may close the application
+    if (!thread.equals(Thread.currentThread())) { // a listener on it may be closing the context
       thread.interrupt();
     }
   }

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.spring.source.ConfigFolder;
 import java.util.List;
 
-/** All folders of the application at one revision. */
+/** The contents of all of the application's configuration folders at one etcd revision. */
 record ConfigSnapshot(Revision revision, List<ConfigFolder> folders) {
   ConfigSnapshot {
     folders = List.copyOf(folders);

@@ -3,13 +3,19 @@ package dev.rondo.etcd.spring.config;
 import dev.rondo.etcd.api.Revision;
 
 /**
- * Says whether the application has the configuration that is in etcd.
+ * Tells whether the application is using the latest configuration in etcd. The health indicator and
+ * the staleness gauge report this status.
  *
- * @param revision at which the configuration in use was read; none if etcd was never read
- * @param reason why it is not current, without any value; empty if it is
+ * @param revision the revision at which the configuration in use was read, or {@code Revision.NONE}
+ *     if etcd has never been read
+ * @param reason why the configuration is out of date, or empty if it is current. It never contains
+ *     a property value.
  */
 public record ConfigStatus(State state, Revision revision, String reason) {
-  /** What became of the last attempt to read and apply the folders. */
+  /**
+   * The outcome of the last attempt to read and apply the configuration: it was applied, it was
+   * rejected as invalid, or etcd could not be read.
+   */
   public enum State {
     CURRENT,
     REFUSED,

@@ -6,11 +6,17 @@ import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
-/** An environment that can be changed without any effect on the application. */
+/**
+ * A copy of an environment, whose list of property sources can be changed without affecting the
+ * application.
+ */
 final class EnvironmentCopy extends AbstractEnvironment {
   private EnvironmentCopy() {}
 
-  /** Returns a copy with the profiles and the {@code wanted} sources of {@code original}. */
+  /**
+   * Returns a copy that has the profiles of {@code original}, and those of its property sources
+   * that match {@code wanted}.
+   */
   static ConfigurableEnvironment of(
       ConfigurableEnvironment original, Predicate<PropertySource<?>> wanted) {
     var copy = new EnvironmentCopy();

@@ -15,8 +15,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Tries a revision on a copy of the environment, and gives it to the application only if it is
- * good. One thread uses it at a time.
+ * Validates a new revision on a copy of the environment. Only if the revision is valid, it updates
+ * the application's environment, live records, log levels and beans. Only one thread at a time may
+ * use this class.
  */
 final class EnvironmentUpdater {
   private static final Logger LOG = LoggerFactory.getLogger(EnvironmentUpdater.class);
@@ -46,9 +47,10 @@ final class EnvironmentUpdater {
   }
 
   /**
-   * Applies a revision.
+   * Validates and applies a revision.
    *
-   * @throws EtcdConfigurationException if it is not good; nothing has changed then
+   * @throws EtcdConfigurationException if the revision is invalid, in which case nothing has
+   *     changed
    */
   void apply(ConfigSnapshot snapshot) {
     Trial trial = sources.prepare(snapshot, context);
@@ -81,7 +83,10 @@ final class EnvironmentUpdater {
     }
   }
 
-  /** A constructor that throws, or a missing value, does not say which key is to blame. */
+  /**
+   * Lists the changed keys for an error message. Some failures, such as an exception from a
+   * constructor or a missing value, do not reveal which key has caused them.
+   */
   private String changedKeys(Trial trial) {
     return trial.changed().stream()
         .map(

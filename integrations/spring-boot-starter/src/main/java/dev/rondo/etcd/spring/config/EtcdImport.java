@@ -27,7 +27,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
-/** The client and the watches that the import opens before any bean exists. */
+/**
+ * The state of {@code spring.config.import=etcd:} in one application: the client, the watched
+ * folders and the imported property sources. It is created before any bean exists, and is later
+ * registered as a bean.
+ */
 public final class EtcdImport {
   private static final String BEAN = "etcdImport";
 
@@ -41,7 +45,10 @@ public final class EtcdImport {
   private volatile ConfigStatus status = ConfigStatus.current(Revision.NONE);
   private volatile Runnable beforeCloudRefresh = () -> {};
 
-  /** Connects, reads the folders, and adds them to {@code environment} at the marker. */
+  /**
+   * Connects to etcd, reads the folders, and inserts their property sources into {@code
+   * environment} at the positions that {@code marker} has reserved.
+   */
   EtcdImport(ImportMarker marker, ConfigurableEnvironment environment, ClassLoader loader) {
     Binder binder = Binder.get(environment);
     this.properties = bind(binder);
@@ -63,8 +70,9 @@ public final class EtcdImport {
   }
 
   /**
-   * Returns the import of this context, not that of a parent. No condition on a bean can tell that:
-   * a build may evaluate conditions ahead of time, and only the deployment may name the import.
+   * Returns the import of this context, ignoring parent contexts. Callers use this method instead
+   * of {@code @ConditionalOnBean}, because an ahead-of-time build evaluates conditions at build
+   * time, and the import may be added only at deployment.
    */
   public static Optional<EtcdImport> of(ApplicationContext context) {
     return context.containsLocalBean(BEAN)
@@ -72,7 +80,7 @@ public final class EtcdImport {
         : Optional.empty();
   }
 
-  /** Returns whether {@code environment} says where etcd is. */
+  /** Returns whether {@code environment} configures endpoints or DNS discovery. */
   static boolean hasEndpoints(Environment environment) {
     EtcdProperties properties = bind(Binder.get(environment));
     return !properties.endpoints().isEmpty() || properties.discovery().isSet();
@@ -82,7 +90,10 @@ public final class EtcdImport {
     return binder.bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class);
   }
 
-  /** Leaves placeholders as they are, because {@code ${random.uuid}} is no change. */
+  /**
+   * Returns the {@code rondo.etcd.*} properties with their placeholders unresolved. Otherwise, a
+   * value such as {@code ${random.uuid}} would look like a change each time it is read.
+   */
   private static Map<String, String> asWritten(Environment environment) {
     return new Binder(ConfigurationPropertySources.get(environment))
         .bind(EtcdProperties.PREFIX, Bindable.mapOf(String.class, String.class))
@@ -114,7 +125,10 @@ public final class EtcdImport {
     }
   }
 
-  /** Becomes a bean of the new context, and logs what happened before logging was set up. */
+  /**
+   * Registers this import as a bean in the new context, and logs the messages that were deferred
+   * until logging was set up.
+   */
   void registerIn(ConfigurableApplicationContext context) {
     var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
     beans.registerSingleton(BEAN, this);
@@ -124,16 +138,20 @@ public final class EtcdImport {
   }
 
   /**
-   * Returns the client for use as the application's bean.
+   * Returns the import's client, for use as the application's {@code Etcd} bean.
    *
-   * @throws EtcdConfigurationException if the context has settings that came too late for it
+   * @throws EtcdConfigurationException if the context has client settings that were added after the
+   *     client was built
    */
   public Etcd clientFor(ApplicationContext context) {
     refuseLateSettings(context);
     return etcd;
   }
 
-  /** Throws if the context has settings for the client that the import could not see. */
+  /**
+   * Throws if the context has client settings, in beans or properties, that were not yet available
+   * when the import built its client.
+   */
   public void refuseLateSettings(ApplicationContext context) {
     String[] customizers = context.getBeanNamesForType(EtcdBuilderCustomizer.class);
     if (customizers.length > 0) {
@@ -177,12 +195,15 @@ public final class EtcdImport {
     status = next;
   }
 
-  /** Sets what runs when Spring Cloud's refresh loads this import again. */
+  /** Sets the action to run when a Spring Cloud refresh is about to reload this import. */
   void beforeCloudRefresh(Runnable action) {
     beforeCloudRefresh = action;
   }
 
-  /** Returns the sources for Spring Cloud's refresh, which decrypts them along with the files. */
+  /**
+   * Returns the imported property sources to a Spring Cloud refresh, which decrypts them together
+   * with the configuration files.
+   */
   ConfigData reload(ImportMarker marker) {
     beforeCloudRefresh.run();
     return sources.at(marker);

@@ -6,11 +6,17 @@ import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 
 /**
- * Gives Spring the sources of an import, without a call to etcd. At the start these are only the
- * markers: Spring has not yet read the files of the profiles, which may have the endpoints.
+ * The {@link ConfigDataLoader} for {@code etcd:} imports. It never calls etcd. At startup, it
+ * returns only the empty sources of an {@link ImportMarker}, because Spring has not yet read the
+ * profile-specific files, which may contain the endpoints. Later, it returns the {@link Contents}
+ * that have already been read.
  */
 final class EtcdLoader implements ConfigDataLoader<EtcdLocation> {
-  /** What was read from etcd already. Whoever has some registers it in the bootstrap context. */
+  /**
+   * Supplies property sources that have already been read from etcd. The loader looks for an
+   * instance in the bootstrap context, where {@link ImportListener} and {@link Activation} register
+   * one.
+   */
   interface Contents {
     ConfigData at(ImportMarker marker);
   }

@@ -12,7 +12,10 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.core.env.Environment;
 
-/** What follows {@code etcd:} in an import, and the folders below it. */
+/**
+ * An {@code etcd:} location in {@code spring.config.import}. It holds the key prefix that follows
+ * {@code etcd:}, and determines which folders under that prefix the application reads.
+ */
 final class EtcdLocation extends ConfigDataResource {
   static final String SCHEME = "etcd:";
 
@@ -38,7 +41,7 @@ final class EtcdLocation extends ConfigDataResource {
     return isRequired;
   }
 
-  /** Returns the folders that the application reads. Later ones override earlier ones. */
+  /** Returns the folders that the application reads. Later folders override earlier ones. */
   List<FolderName> folders(Environment environment, EtcdProperties.Config config) {
     String[] active = environment.getActiveProfiles();
     String[] profiles = active.length > 0 ? active : environment.getDefaultProfiles();

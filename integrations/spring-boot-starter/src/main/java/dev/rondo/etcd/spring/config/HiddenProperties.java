@@ -12,11 +12,17 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
-/** Finds the properties in the folders of profiles that would win with {@code profiles-first}. */
+/**
+ * Finds properties in profile folders that are overridden under the default precedence, but would
+ * take effect with {@code rondo.etcd.config.profiles-first=true}.
+ */
 final class HiddenProperties {
   private HiddenProperties() {}
 
-  /** Returns a sentence for each such property in {@code environment}, which has these folders. */
+  /**
+   * Returns a warning for each overridden property. {@code environment} must already contain the
+   * sources of {@code folders}.
+   */
   static List<String> warnings(
       ParsedFolders folders, ConfigurableEnvironment environment, ImportMarker marker) {
     List<EtcdPropertySource> ofProfiles =
@@ -53,7 +59,7 @@ final class HiddenProperties {
           return Optional.of(property);
         }
       } catch (RuntimeException e) {
-        break; // Jasypt cannot decrypt the value, and tells whoever uses it
+        break; // Jasypt cannot decrypt the value, and will report that to the code that reads it
       }
     }
     return Optional.empty();

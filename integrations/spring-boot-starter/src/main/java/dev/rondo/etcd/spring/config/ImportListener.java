@@ -17,16 +17,18 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 
 /**
- * Opens the import when the environment is ready, and closes it with the context or when the start
- * fails. Spring makes one listener for each application.
+ * Opens the {@link EtcdImport} when the environment is ready, and makes sure that it is closed with
+ * the context, or when startup fails. Spring creates one instance of this listener for each
+ * application.
  */
 final class ImportListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
   private @Nullable SpringApplication application;
   private @Nullable EtcdImport opened;
 
   /**
-   * After all files are read and all post-processors have run, which may supply the endpoints or
-   * decrypt the password. Before logging is set up, so that etcd can set log levels.
+   * Runs after all files have been read and all post-processors have run, because they may supply
+   * the endpoints or decrypt the password. Runs before logging is set up, so that keys in etcd can
+   * set log levels.
    */
   @Override
   public int getOrder() {
@@ -38,7 +40,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
       application = event.getSpringApplication();
       open(prepared);
-    } else if (opened != null && event.getSpringApplication() == application) { // not of a child
+    } else if (opened != null && event.getSpringApplication() == application) { // ignore children
       if (event instanceof ApplicationContextInitializedEvent initialized) {
         opened.registerIn(initialized.getApplicationContext());
       } else if (event instanceof ApplicationFailedEvent) {
@@ -48,9 +50,9 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
   }
 
   private void open(ApplicationEnvironmentPreparedEvent event) {
-    opened = null; // that of an earlier run belongs to its context
+    opened = null; // an import from an earlier run is closed by that run's context
     if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
-      return; // a build must not need etcd
+      return; // an ahead-of-time build must work without etcd
     }
     ConfigurableEnvironment environment = event.getEnvironment();
     Optional<ImportMarker> marker = ImportMarker.in(environment);
@@ -64,8 +66,10 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
   }
 
   /**
-   * A child application may share the environment of its parent. Spring Cloud's bootstrap
-   * application sees an import in the arguments, but not the endpoints in the application's files.
+   * Returns whether this application should skip the import, because a related application performs
+   * it. There are two cases. A child application may share its parent's environment, which already
+   * has the sources from etcd. And Spring Cloud's bootstrap application sees an import that is
+   * given as an argument, but does not see the endpoints in the main application's files.
    */
   private static boolean isLeftToAnotherApplication(ConfigurableEnvironment environment) {
     MutablePropertySources sources = environment.getPropertySources();

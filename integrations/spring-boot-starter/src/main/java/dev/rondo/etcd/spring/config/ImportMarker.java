@@ -15,15 +15,20 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
- * The two places of the import among the property sources, each marked by an empty source. Spring
- * ranks one like an imported file, and the other like the file of a profile.
+ * Reserves two positions for the import in the list of property sources, each with an empty source
+ * as a marker. Spring gives one marker the precedence of an imported file, and the other the
+ * precedence of a profile-specific file. The sources from etcd are later inserted after these
+ * markers.
  *
- * <p>The sources are known by their names, because other libraries may wrap them.
+ * <p>Markers are identified by name, because other libraries may wrap property sources.
  */
 record ImportMarker(EtcdLocation location) {
   private static final String NAME_PREFIX = "import of ";
 
-  /** Returns the marker with the highest precedence; empty if etcd is not imported. */
+  /**
+   * Returns the marker with the highest precedence, or empty if the application does not import
+   * from etcd or the import is disabled.
+   */
   static Optional<ImportMarker> in(ConfigurableEnvironment environment) {
     if (!WhenEnabled.isImportEnabled(environment)) {
       return Optional.empty();
@@ -37,7 +42,7 @@ record ImportMarker(EtcdLocation location) {
     return locations.stream().findFirst().map(ImportMarker::new);
   }
 
-  /** Returns whether any of the imports of etcd lacks {@code optional:}. */
+  /** Returns whether at least one {@code etcd:} import is not marked {@code optional:}. */
   static boolean isRequiredIn(ConfigurableEnvironment environment) {
     return locationsIn(environment).stream().anyMatch(EtcdLocation::isRequired);
   }
@@ -60,7 +65,10 @@ record ImportMarker(EtcdLocation location) {
     return "profiles in the " + ordinaryPlace();
   }
 
-  /** Returns the markers, each followed by the sources that belong at its place. */
+  /**
+   * Returns the two markers as {@link ConfigData}, each followed by the sources that belong at its
+   * position.
+   */
   ConfigData around(
       List<? extends PropertySource<?>> ordinary, List<? extends PropertySource<?>> ofProfiles) {
     List<PropertySource<?>> sources = new ArrayList<>();
@@ -69,7 +77,7 @@ record ImportMarker(EtcdLocation location) {
     Set<PropertySource<?>> ranksHigher = Set.copyOf(sources);
     sources.add(new MapPropertySource(ordinaryPlace(), Map.of()));
     sources.addAll(ordinary);
-    Collections.reverse(sources); // in ConfigData, later ones win
+    Collections.reverse(sources); // in ConfigData, later sources override earlier ones
     var options =
         ConfigData.Options.of(ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
     return new ConfigData(

@@ -17,8 +17,10 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Keeps the sources of etcd in the application's environment. The start and each change take the
- * same two steps: a revision is tried on a copy, and then installed. One thread uses it at a time.
+ * Manages the property sources from etcd in the application's environment. Startup and every later
+ * change take the same two steps: {@link #prepare} tries a revision on a copy of the environment,
+ * and {@link #install} transfers the result to the real environment. Only one thread at a time may
+ * use this class.
  */
 final class ImportedSources {
   private static final String NEXT = "next of ";
@@ -31,7 +33,7 @@ final class ImportedSources {
   private ParsedFolders installed = new ParsedFolders(List.of(), List.of(), document -> true);
   private List<String> warnings = List.of();
 
-  /** The sources for each of the two places of the marker. */
+  /** The property sources for each of the two positions that the {@link ImportMarker} reserves. */
   private record Places(List<EtcdPropertySource> ordinary, List<EtcdPropertySource> ofProfiles) {}
 
   ImportedSources(
@@ -45,14 +47,16 @@ final class ImportedSources {
     this.profilesFirst = config.profilesFirst();
   }
 
-  /** Returns whether each revision brings a new version of {@code source}. */
+  /** Returns whether {@code source} is replaced whenever a new revision is installed. */
   private static boolean isReplaceable(PropertySource<?> source) {
     return EtcdPropertySource.isFromEtcd(source) || source.getName().equals(CipherValues.SOURCE);
   }
 
   /**
-   * Goes on with the environment of the new context. Spring may have copied the sources into one of
-   * another class, and has added those of a parent that imports other folders.
+   * Switches to the environment of the newly created context. Spring may have copied the property
+   * sources into an environment of a different class. If there is a parent context, Spring has also
+   * merged in the parent's sources, which may come from different etcd folders. In that case, the
+   * revision is installed again to replace them.
    */
   void moveTo(ConfigurableApplicationContext context) {
     environment = context.getEnvironment();
@@ -70,10 +74,10 @@ final class ImportedSources {
   }
 
   /**
-   * Parses and decrypts a revision.
+   * Parses and decrypts a revision on a copy of the environment.
    *
-   * @param beans has none during the start
-   * @throws EtcdConfigurationException if a key cannot be used
+   * @param beans supplies the beans for decryption; empty during startup
+   * @throws dev.rondo.etcd.spring.connection.EtcdConfigurationException if a key is invalid
    */
   Trial prepare(ConfigSnapshot snapshot, BeanFactory beans) {
     ConfigurableEnvironment copy =
@@ -116,9 +120,14 @@ final class ImportedSources {
   }
 
   /**
-   * Makes the application's environment like that of {@code trial}. Spring replaces only one source
-   * at a time. So the new ones are added above the old ones, from the top, and the old ones are
-   * removed from the bottom: meanwhile each property has its old or its new value, and no third.
+   * Replaces the imported sources in the application's environment with the sources from {@code
+   * trial}.
+   *
+   * <p>Spring can only replace one source at a time, while other threads may be reading. So the new
+   * sources are first added above the old ones, starting with the highest precedence. The old
+   * sources are then removed, starting with the lowest precedence. During the switch, each property
+   * has either its old or its new value, and never a value from a source that is normally
+   * overridden.
    */
   void install(Trial trial) {
     MutablePropertySources target = environment.getPropertySources();
@@ -153,7 +162,10 @@ final class ImportedSources {
     return renamed.getName();
   }
 
-  /** Returns the warnings about the installed revision that the last call has not had. */
+  /**
+   * Returns the warnings about the installed revision, except for warnings that already applied at
+   * the previous call.
+   */
   List<String> newWarnings() {
     Set<String> known = Set.copyOf(warnings);
     warnings = new ArrayList<>(installed.warnings());
@@ -163,7 +175,10 @@ final class ImportedSources {
     return warnings.stream().filter(warning -> !known.contains(warning)).toList();
   }
 
-  /** Returns the installed sources, for Spring Cloud's refresh, which loads all imports again. */
+  /**
+   * Returns the installed sources. A Spring Cloud refresh needs them, because it reloads all
+   * imports.
+   */
   ConfigData at(ImportMarker place) {
     if (!place.equals(marker)) {
       return EtcdLoader.NOTHING.at(place);

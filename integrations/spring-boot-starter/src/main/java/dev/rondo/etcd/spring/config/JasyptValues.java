@@ -8,8 +8,8 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.ClassUtils;
 
 /**
- * Lets Jasypt decrypt {@code ENC(…)} in new sources. By itself it wraps only those that exist when
- * the application starts.
+ * Makes Jasypt decrypt {@code ENC(…)} values in new property sources. On its own, Jasypt only wraps
+ * the sources that exist at startup.
  */
 final class JasyptValues {
   private JasyptValues() {}
@@ -19,7 +19,10 @@ final class JasyptValues {
         "com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter", loader);
   }
 
-  /** Wraps the sources of {@code trial}, and refuses a changed value that cannot be decrypted. */
+  /**
+   * Has Jasypt wrap the property sources of {@code trial}, and throws if a changed value cannot be
+   * decrypted.
+   */
   static void decrypt(Trial trial, BeanFactory beans) {
     var converter =
         beans.getBeanProvider(EncryptablePropertySourceConverter.class).getIfAvailable();
@@ -35,7 +38,7 @@ final class JasyptValues {
                 source -> EtcdPropertySource.isFromEtcd(source) && source.containsProperty(name))
             .findFirst()
             .ifPresent(source -> source.getProperty(name));
-      } catch (RuntimeException e) { // its message quotes the value
+      } catch (RuntimeException e) { // omit the message, which quotes the value
         throw trial.undecryptable(List.of(name));
       }
     }

@@ -9,9 +9,10 @@ import java.util.Set;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * A revision that the application does not have yet.
+ * A revision that has been parsed for validation, but has not yet been installed in the
+ * application.
  *
- * @param environment a copy of the application's, as it would be with this revision
+ * @param environment a copy of the application's environment that contains this revision
  * @param changed the names of the properties that differ from the installed revision
  */
 record Trial(
@@ -19,7 +20,7 @@ record Trial(
     ParsedFolders folders,
     ConfigurableEnvironment environment,
     Set<String> changed) {
-  /** Returns the refusal for a value that cannot be decrypted, which one of the properties has. */
+  /** Returns the exception to throw if the value of one of these properties cannot be decrypted. */
   EtcdConfigurationException undecryptable(List<String> names) {
     return new EtcdConfigurationException(
         names.stream()
@@ -29,7 +30,9 @@ record Trial(
                     " or ", "cannot decrypt ", "; check the value and the encryption settings")));
   }
 
-  /** The components would show their values. */
+  /**
+   * Shows only property names. The generated method would include the values, which may be secrets.
+   */
   @Override
   public String toString() {
     return "Trial" + changed;

@@ -25,20 +25,24 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Reads the folders of an application at one revision, and knows when to read them again. One
- * thread uses it at a time.
+ * Reads all of an application's configuration folders at one revision, and watches them to find out
+ * when to read them again. Only one thread at a time may use this class.
  *
- * <p>The watches are only a signal. etcd does not order the events of different watches, so
- * applying them could show half a transaction.
+ * <p>Watch events only trigger a new read, and their contents are ignored. etcd does not order
+ * events across different watches, so applying the events directly could expose half of a
+ * transaction.
  */
 final class WatchedFolders {
-  /** Bounds what is read beyond the limit of the size: etcd limits pages by keys, not by bytes. */
+  /**
+   * The number of keys per page. etcd limits a page by keys and not by bytes, so a small page
+   * bounds how much is read beyond {@code rondo.etcd.config.max-size}.
+   */
   private static final int PAGE_SIZE = 16;
 
   private final KvClient kv;
   private final List<FolderName> names;
   private final EtcdProperties.Config config;
-  private final Map<String, Watch> watches = new HashMap<>(); // they end with the connection
+  private final Map<String, Watch> watches = new HashMap<>(); // closed with the client
   private final Semaphore changes = new Semaphore(0);
 
   WatchedFolders(KvClient kv, List<FolderName> names, EtcdProperties.Config config) {
@@ -47,7 +51,10 @@ final class WatchedFolders {
     this.config = config;
   }
 
-  /** Ends the wait for a change. Any thread may call it. */
+  /**
+   * Makes {@link #awaitChange} return. Unlike the other methods, this one may be called from any
+   * thread.
+   */
   void requestRead() {
     changes.release();
   }
@@ -57,8 +64,9 @@ final class WatchedFolders {
   }
 
   /**
-   * Waits until a key may have changed since the last read began, or until it is time to poll, if
-   * the user has asked for that. Returns at once if etcd failed that read.
+   * Waits until a key may have changed since the last read began, or until the poll interval has
+   * passed, if one is set. Returns immediately if the last read failed with an {@link
+   * EtcdException}.
    */
   void awaitChange() throws InterruptedException {
     Duration pollInterval = config.pollInterval();
@@ -70,15 +78,15 @@ final class WatchedFolders {
   }
 
   /**
-   * Returns the newest revision.
+   * Reads all folders at the latest revision.
    *
    * @throws EtcdException if a folder cannot be watched or read
-   * @throws EtcdConfigurationException if the folders are too large
+   * @throws EtcdConfigurationException if the folders exceed {@code rondo.etcd.config.max-size}
    */
   ConfigSnapshot read() {
     changes.drainPermits();
     try {
-      if (config.watch()) { // first, so that no change falls between the two
+      if (config.watch()) { // watch before reading, so that no change is missed
         names.forEach(name -> keepWatched(name.prefix()));
       }
       return scanAll();

@@ -1,8 +1,11 @@
 /**
- * Implements {@code spring.config.import=etcd:}. The resolver and the loader only mark the places
- * of the import among the property sources. {@code ImportListener} opens an {@code EtcdImport} when
- * all files are read, and {@code ImportedSources} fills those places. Once the application has
- * started, {@code ConfigFollower} passes each change to {@code EnvironmentUpdater}.
+ * Implements {@code spring.config.import=etcd:}, which the starter's comments call "the import".
+ *
+ * <p>{@code EtcdLocationResolver} and {@code EtcdLoader} only reserve the import's positions among
+ * the property sources. After Spring has read all files, {@code ImportListener} opens an {@code
+ * EtcdImport}, and {@code ImportedSources} inserts the properties from etcd at those positions.
+ * Once the application has started, {@code ConfigFollower} passes each change to {@code
+ * EnvironmentUpdater}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.config;

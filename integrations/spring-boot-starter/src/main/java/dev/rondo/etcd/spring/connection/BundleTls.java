@@ -9,7 +9,10 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** The TLS settings that {@code rondo.etcd.ssl} and its SSL bundle describe. */
+/**
+ * Builds the client's TLS settings from {@code rondo.etcd.ssl.*} and the Spring SSL bundle that is
+ * selected there, and updates the client when Spring reloads the bundle.
+ */
 public final class BundleTls {
   private final EtcdProperties.Ssl ssl;
   private final SslBundles bundles;
@@ -19,7 +22,10 @@ public final class BundleTls {
     this.bundles = bundles;
   }
 
-  /** Reads the bundle from {@code spring.ssl.bundle.*}, for the time before beans exist. */
+  /**
+   * Reads the bundle directly from the {@code spring.ssl.bundle.*} properties. The configuration
+   * import needs this, because it connects before the {@code SslBundles} bean exists.
+   */
   public static BundleTls beforeBeans(EtcdProperties.Ssl ssl, Binder binder) {
     var bundles = new DefaultSslBundleRegistry();
     String name = ssl.bundle();
@@ -34,14 +40,17 @@ public final class BundleTls {
     return new BundleTls(ssl, bundles);
   }
 
-  /** Gives {@code connection} each new version of the bundle. */
+  /** Replaces the TLS settings of {@code connection} whenever Spring reloads the bundle. */
   public void keepCurrent(Connection connection) {
     if (ssl.bundle() != null) {
       bundles.addBundleUpdateHandler(ssl.bundle(), updated -> connection.replaceTls(current()));
     }
   }
 
-  /** Gives the bundle to a connection that was opened before Spring watched the bundle's files. */
+  /**
+   * Applies the current bundle to a connection that was opened before Spring started to watch the
+   * bundle's files. The files may have changed in between.
+   */
   public void catchUp(Connection connection) {
     if (ssl.bundle() != null) {
       connection.replaceTls(current());
@@ -66,7 +75,7 @@ public final class BundleTls {
               + " the bundle under spring.ssl.bundle");
     }
     SslBundle bundle = bundles.getBundle(name);
-    if (bundle.getOptions().isSpecified()) { // an SSLContext would drop them silently
+    if (bundle.getOptions().isSpecified()) { // an SSLContext would silently ignore the options
       throw new EtcdConfigurationException(
           "rondo.etcd.ssl.bundle refers to a bundle with options that the client cannot apply."
               + " Remove options.ciphers and options.enabled-protocols from the bundle");

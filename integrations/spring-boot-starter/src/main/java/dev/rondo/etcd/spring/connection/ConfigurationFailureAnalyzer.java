@@ -3,7 +3,10 @@ package dev.rondo.etcd.spring.connection;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Reports an {@link EtcdConfigurationException} at the start without a stack trace. */
+/**
+ * Makes Spring Boot report an {@link EtcdConfigurationException} at startup as a plain message,
+ * without a stack trace.
+ */
 final class ConfigurationFailureAnalyzer
     extends AbstractFailureAnalyzer<EtcdConfigurationException> {
   @Override

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
-/** Applies the properties and the customizers to a builder, and builds the client. */
+/**
+ * Builds the {@link Etcd} client from the {@code rondo.etcd.*} properties and the application's
+ * customizers.
+ */
 public final class EtcdFactory {
   private static final int DNS_PORT = 53;
 
@@ -28,10 +31,11 @@ public final class EtcdFactory {
   }
 
   /**
-   * Returns a client, without waiting for etcd. The caller closes it.
+   * Returns a new client, without waiting for etcd. The caller must close the client.
    *
-   * @param details null to take the endpoints from the properties
-   * @param customizers applied after those in the {@code spring.factories} of {@code loader}
+   * @param details supplies the endpoints, or null to take them from the properties
+   * @param customizers applied after the customizers that {@code loader} finds in {@code
+   *     spring.factories}
    */
   public static Etcd open(
       EtcdProperties properties,
@@ -162,7 +166,7 @@ public final class EtcdFactory {
   private Etcd build() {
     try {
       return builder.build();
-    } catch (IllegalStateException e) { // all that is left to refuse is about the endpoints
+    } catch (IllegalStateException e) { // at this point, only the endpoints can still be invalid
       throw refused("endpoints", e);
     }
   }
@@ -178,7 +182,10 @@ public final class EtcdFactory {
     }
   }
 
-  /** The builder's messages show no passwords or tokens. */
+  /**
+   * Reports that the builder has rejected a property. Copying the builder's message is safe,
+   * because it never contains a password or a token.
+   */
   private static EtcdConfigurationException refused(String name, RuntimeException reason) {
     return new EtcdConfigurationException(
         EtcdProperties.PREFIX + "." + name + ": " + reason.getMessage());

@@ -12,30 +12,41 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.util.unit.DataSize;
 
 /**
- * The properties of the starter. Spring's processor copies these descriptions for IDEs.
+ * The starter's {@code rondo.etcd.*} properties. Spring's configuration processor copies the
+ * parameter descriptions into the metadata that IDEs show, so they must be plain text.
  *
- * <p>An empty value, as {@code ${USER:}} gives it, means "not set". The constructors see to that
- * for text. Spring does it for other types, but not for primitives, so there are none.
+ * <p>An empty value, such as the result of {@code ${USER:}}, counts as not set. For strings, the
+ * constructors implement that rule. Spring implements it for all other types except primitives,
+ * which is why these records have no primitive components.
  *
- * @param endpoints URLs of the cluster's members.
- * @param dnsServers DNS servers, each as address or address:port. By default, those of the system.
- * @param httpProxy URL of an HTTP proxy for all endpoints.
- * @param allowNewCluster Whether most endpoints, or the only one, may bring another cluster id.
- * @param username Name to log in with.
- * @param usernameFile File with the name, read for each login. Needs a password file.
- * @param password Password to log in with.
- * @param passwordFile File with the password, read for each login.
- * @param token Token to send instead of logging in.
- * @param tokenFile File with the token, read again when etcd refuses the token.
- * @param slotPrefix Prefix of the helper keys of exactly-once writes. By default, "_rondo/slots/".
- * @param userAgent Name of the application in the user agent of calls.
- * @param maxTxnOps The servers' limit of operations in a transaction. By default, 128.
- * @param maxResponseSize Size of the largest response to accept. By default, half of the heap, and
- *     less than 2GB.
- * @param policy How calls are distributed over the endpoints. By default, "quickest".
- * @param maxConnectionsPerEndpoint Most connections for an endpoint that stands for several
- *     members. By default, 7.
- * @param connectTimeout Timeout for one attempt to connect to an endpoint. By default, 3s.
+ * @param endpoints URLs of the etcd members. The form host:port is also accepted.
+ * @param dnsServers DNS servers to use, each as address or address:port. Defaults to the operating
+ *     system's DNS servers.
+ * @param httpProxy URL of an HTTP proxy through which the client connects to all endpoints.
+ * @param allowNewCluster Whether to accept a new cluster ID, for example after a restore from a
+ *     backup, once most members report it, or once the only member does. If false, all endpoints
+ *     must report the new ID, and they must lead to at least two members.
+ * @param username User name for password authentication.
+ * @param usernameFile File that contains the user name. The client reads it each time it
+ *     authenticates. Requires password-file.
+ * @param password Password for password authentication.
+ * @param passwordFile File that contains the password. The client reads it each time it
+ *     authenticates.
+ * @param token Authentication token to send instead of authenticating with a password.
+ * @param tokenFile File that contains the authentication token. The client reads it again when etcd
+ *     rejects the token.
+ * @param slotPrefix Key prefix under which exactly-once writes store their helper keys. Defaults to
+ *     "_rondo/slots/".
+ * @param userAgent Application name to include in the user agent of calls, such as "shop/1.2".
+ * @param maxTxnOps Maximum number of operations in a transaction. Set it to the value of
+ *     --max-txn-ops on the etcd members. Defaults to 128.
+ * @param maxResponseSize Size of the largest response that the client accepts. Defaults to half of
+ *     the maximum heap size, capped at just under 2GB.
+ * @param policy Load balancing policy, which decides which member gets each call. Defaults to
+ *     "quickest".
+ * @param maxConnectionsPerEndpoint Maximum number of TCP connections to an endpoint that is a load
+ *     balancer for several members. Defaults to 7.
+ * @param connectTimeout Timeout for one attempt to connect to an endpoint. Defaults to 3s.
  */
 @ConfigurationProperties(EtcdProperties.PREFIX)
 public record EtcdProperties(
@@ -88,26 +99,31 @@ public record EtcdProperties(
     return texts.stream().filter(text -> !text.isEmpty()).toList();
   }
 
-  /** Returns whether the import reads this property. The starter's others are read by beans. */
+  /**
+   * Returns whether the configuration import needs this property before it can read etcd. That
+   * applies to all {@code rondo.etcd.*} properties except {@code registry.*}, {@code locks.*} and
+   * {@code health.*}, which beans read later.
+   */
   public static boolean isNeededToImport(ConfigurationPropertyName name) {
     return ConfigurationPropertyName.of(PREFIX).isAncestorOf(name)
         && !Set.of("registry", "locks", "health")
             .contains(name.getElement(2, ConfigurationPropertyName.Form.UNIFORM));
   }
 
-  /** Shows no value, because even a URL may contain a password. */
+  /** Omits all values, because even a URL may contain a password. */
   @Override
   public String toString() {
     return "EtcdProperties";
   }
 
   /**
-   * Finds the endpoints in DNS.
+   * Properties for looking up the endpoints in DNS SRV records.
    *
-   * @param domain Domain that has etcd's SRV records.
-   * @param serviceName Name of one of several clusters in the domain.
-   * @param recordName Whole name of the SRV records, instead of a domain.
-   * @param plaintext Whether to use the endpoints without TLS.
+   * @param domain Domain in whose DNS SRV records the client looks up the endpoints.
+   * @param serviceName Name that selects one of several clusters in the domain. It is the value of
+   *     the cluster's --discovery-srv-name.
+   * @param recordName Full name of the DNS SRV records, as an alternative to the domain.
+   * @param plaintext Whether to connect to the discovered endpoints without TLS.
    */
   public record SrvRecords(
       @Nullable String domain,
@@ -126,19 +142,22 @@ public record EtcdProperties(
   }
 
   /**
-   * Takes the endpoints from the member list.
+   * Properties for updating the endpoints from the cluster's member list.
    *
-   * @param enabled Whether to follow the cluster's member list.
-   * @param interval Time between two reads of the member list.
+   * @param enabled Whether to update the endpoints from the cluster's member list when members are
+   *     added or replaced.
+   * @param interval How often the client reads the member list.
    */
   public record FollowMembers(
       @DefaultValue("false") Boolean enabled, @DefaultValue("1m") Duration interval) {}
 
   /**
-   * The TLS settings.
+   * The TLS properties.
    *
-   * @param bundle Name of the SSL bundle with the trusted certificates and the client's own.
-   * @param serverName Name to expect in all servers' certificates, instead of their hosts.
+   * @param bundle Name of the Spring SSL bundle that has the trusted certificates and, for mutual
+   *     TLS, the client certificate.
+   * @param serverName Name to verify in every member's certificate, instead of the host in the
+   *     endpoint's URL.
    */
   public record Ssl(@Nullable String bundle, @Nullable String serverName) {
     public Ssl {
@@ -152,13 +171,16 @@ public record EtcdProperties(
   }
 
   /**
-   * The default settings of calls.
+   * The default settings for all calls.
    *
-   * @param timeout Timeout of a call, with all its attempts.
-   * @param idempotent Whether a write is retried although it may have been applied.
-   * @param exactlyOnce Whether writes are retried like reads, and still applied at most once.
-   * @param batching Whether concurrent calls of single keys may share a transaction.
-   * @param waitForReady Whether a call waits while no endpoint is reachable.
+   * @param timeout Timeout of a call, including all of its retries.
+   * @param idempotent Whether to retry a write even if it may already have been applied. The write
+   *     can then be applied twice.
+   * @param exactlyOnce Whether to make writes exactly-once. The client then retries a write after a
+   *     member failure, and etcd still applies it at most once.
+   * @param batching Whether the client may combine concurrent single-key calls into one
+   *     transaction.
+   * @param waitForReady Whether calls wait, instead of failing, while no endpoint is reachable.
    */
   public record CallDefaults(
       @DefaultValue("10s") Duration timeout,
@@ -168,12 +190,14 @@ public record EtcdProperties(
       @DefaultValue("true") Boolean waitForReady) {}
 
   /**
-   * Finds endpoints that do not respond.
+   * Properties for detecting a member that has stopped responding or is out of date.
    *
-   * @param threshold Time without data, while a call waits, after which an endpoint is probed.
-   * @param probe Time for the probe, after which the endpoint is disconnected.
-   * @param heartbeat Time after which the member that serves the watches has to confirm again that
-   *     it is current. By default, 1s.
+   * @param threshold How long a call can wait without any data from its member before the client
+   *     sends a probe to check that the member still responds.
+   * @param probe How long the client waits for the response to a probe before it disconnects from
+   *     the member.
+   * @param heartbeat Interval of the watch heartbeat, a small read that checks that the member that
+   *     serves the watches is up to date. Defaults to 1s.
    */
   public record Liveness(
       @DefaultValue("100ms") Duration threshold,
@@ -181,24 +205,29 @@ public record EtcdProperties(
       @Nullable Duration heartbeat) {}
 
   /**
-   * The health indicator.
+   * Properties of the Actuator health indicator.
    *
-   * @param timeout Time within which the cluster must prove its quorum.
+   * @param timeout Timeout of the health indicator's quorum check. The status is DOWN if the check
+   *     does not succeed within this time.
    */
   public record HealthCheck(@DefaultValue("1500ms") Duration timeout) {}
 
   /**
-   * The import of configuration.
+   * Properties for importing configuration from etcd with {@code spring.config.import=etcd:}.
    *
-   * @param enabled Whether spring.config.import reads etcd.
-   * @param maxSize Limit for all imported keys and values together.
-   * @param pollInterval Time without a change after which the keys are read again. By default,
-   *     never.
-   * @param watch Whether changes in etcd reach the running application by themselves.
-   * @param sharedFolders Folders that are read besides the application's own. Later ones win. By
-   *     default, "application".
-   * @param profilesFirst Whether the folders of profiles override all other folders and the files
-   *     of profiles. By default they do not, and a property that is hidden by that gets a warning.
+   * @param enabled Whether to import configuration from etcd if spring.config.import contains
+   *     "etcd:".
+   * @param maxSize Maximum total size of the imported keys and values.
+   * @param pollInterval If set, all keys are read again whenever this much time has passed without
+   *     a change. By default, there is no polling.
+   * @param watch Whether to watch etcd and apply changes while the application runs. If false, the
+   *     keys are read at startup, and again when Spring Cloud refreshes the application.
+   * @param sharedFolders Folders (key prefixes) to read in addition to the application's own
+   *     folder, relative to the imported prefix. Later entries override earlier ones. Defaults to
+   *     "application".
+   * @param profilesFirst Whether profile folders in etcd, such as "config/shop,prod/", override all
+   *     other folders and the application's profile-specific files. If not set, they do not, and
+   *     the starter logs a warning for each property that is overridden as a result.
    */
   public record Config(
       @DefaultValue("true") Boolean enabled,
@@ -211,7 +240,7 @@ public record EtcdProperties(
       sharedFolders = withoutEmpty(sharedFolders);
     }
 
-    /** Returns the interval; null for no polls. */
+    /** Returns the polling interval, or null if polling is off. */
     @Override
     @DeprecatedConfigurationProperty(
         reason =

@@ -7,8 +7,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Keeps passwords and tokens out of the log when all loggers are set to DEBUG, where gRPC prints
- * what it sends. Any other source of properties can override this default.
+ * Sets the default level of gRPC's Netty logger to INFO. At DEBUG, that logger prints what gRPC
+ * sends, so setting all loggers to DEBUG would put passwords and tokens into the log. Any other
+ * property source can override this default.
  */
 final class GrpcLogLevel implements EnvironmentPostProcessor {
   private static final String PROPERTY = "logging.level.io.grpc.netty.NettyClientHandler";
@@ -16,7 +17,8 @@ final class GrpcLogLevel implements EnvironmentPostProcessor {
   @Override
   public void postProcessEnvironment(
       ConfigurableEnvironment environment, SpringApplication application) {
-    // Being last is not enough: Spring moves its default properties behind ours.
+    // Adding our source last is not enough, because Spring later moves the application's default
+    // properties to the end.
     if (!environment.containsProperty(PROPERTY)) {
       environment
           .getPropertySources()

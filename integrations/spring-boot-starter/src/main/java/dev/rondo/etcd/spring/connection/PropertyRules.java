@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses properties that contradict each other, or have no effect without another one. */
+/**
+ * Validates the properties. It rejects, for example, properties that contradict each other, and a
+ * property that has no effect without another one.
+ */
 final class PropertyRules {
   private record Setting(String name, boolean isSet) {
     static Setting of(String name, @Nullable String value) {

@@ -6,12 +6,16 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
- * Refuses an older Spring Boot, on which the starter would half work, and log passwords because
- * {@link GrpcLogLevel} is not loaded. This class must use nothing that only Spring Boot 4 has.
+ * Makes startup fail on Spring Boot 2 or 3. The starter would only partly work there, and could log
+ * passwords, because those versions do not load {@link GrpcLogLevel}. This class has to run on
+ * those versions, so it must not use any API that is new in Spring Boot 4.
  */
 final class RequiresSpringBoot4
     implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
-  /** Before any file is read. Spring Boot reports the failure of an earlier event less clearly. */
+  /**
+   * Runs before any configuration file is read. We could listen to an even earlier event, but
+   * Spring Boot reports a failure there less clearly.
+   */
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;

@@ -7,11 +7,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Matches unless {@code rondo.etcd.enabled} is false. Spring's own conditions would also take an
- * empty value or a typo for false.
+ * A condition that matches unless {@code rondo.etcd.enabled} is false. Spring's own property
+ * conditions are unsuitable, because they also treat an empty value or a typo as false.
  */
 public final class WhenEnabled implements Condition {
-  /** Returns whether both the starter and its import are on. */
+  /** Returns whether both the starter and its configuration import are enabled. */
   public static boolean isImportEnabled(Environment environment) {
     return isEnabled(environment, EtcdProperties.PREFIX)
         && isEnabled(environment, EtcdProperties.PREFIX + ".config");
@@ -21,7 +21,7 @@ public final class WhenEnabled implements Condition {
     return Binder.get(environment).bind(prefix + ".enabled", Boolean.class).orElseGet(() -> true);
   }
 
-  /** Returns whether the switch of a feature is true, empty or not set. */
+  /** Returns whether the property that enables a feature is true, empty or not set. */
   public static boolean isOn(Environment environment, String property) {
     String value = environment.getProperty(property, "");
     return value.isEmpty() || value.equalsIgnoreCase("true");

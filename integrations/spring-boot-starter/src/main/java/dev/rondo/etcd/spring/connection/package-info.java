@@ -1,6 +1,6 @@
 /**
- * Builds the client from {@code rondo.etcd.*}, for the bean and for the import alike. Start with
- * {@code EtcdFactory}.
+ * Builds the client from the {@code rondo.etcd.*} properties. Both the {@code Etcd} bean and the
+ * configuration import use this package. Start with {@code EtcdFactory}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.connection;

@@ -36,11 +36,14 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
-/** Registers the application and finds other services, if Spring Cloud is on the class path. */
+/**
+ * Declares the beans for service registration and service discovery in etcd, if Spring Cloud is on
+ * the class path.
+ */
 @AutoConfiguration(
     after = EtcdAutoConfiguration.class,
     afterName = "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
-@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // to see the registries of other starters
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // last, to see other starters' registries
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnSingleCandidate(Etcd.class)
 @Conditional({WhenEnabled.class, EtcdDiscoveryAutoConfiguration.WhenRegistryIsOn.class})
@@ -99,7 +102,10 @@ public final class EtcdDiscoveryAutoConfiguration {
     }
   }
 
-  /** Spring Cloud and applications expect at most one bean of each of these types. */
+  /**
+   * Applies only if no other {@code ServiceRegistry} or {@code Registration} bean exists, because
+   * Spring Cloud and applications expect at most one bean of each type.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean({ServiceRegistry.class, Registration.class})
   static final class WithoutAnotherRegistry {
@@ -110,7 +116,7 @@ public final class EtcdDiscoveryAutoConfiguration {
     }
 
     @Bean
-    @Fallback // it is also a ServiceInstance, of which the application may have a bean
+    @Fallback // it is also a ServiceInstance, and the application may have its own such bean
     @ConditionalOnBooleanProperty(name = AUTO_REGISTRATION, matchIfMissing = true)
     OwnRegistration etcdCloudRegistration(ReadyRegistration application) {
       return application.own();
@@ -121,7 +127,10 @@ public final class EtcdDiscoveryAutoConfiguration {
       return new HealthByProbe(environment);
     }
 
-    /** Spring Cloud declares its endpoint only for a registry that was declared before it. */
+    /**
+     * Declares the {@code serviceregistry} Actuator endpoint. Spring Cloud declares that endpoint
+     * only if a registry bean already exists, and this auto-configuration runs later.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({ConditionalOnAvailableEndpoint.class, Endpoint.class})
     static final class WithActuator {
@@ -154,7 +163,10 @@ public final class EtcdDiscoveryAutoConfiguration {
       return new LoadBalancerCacheBypass();
     }
 
-    /** Loads the directory now, because etcd may be down at the first request. */
+    /**
+     * Starts loading the service instances at startup, because etcd may be down when the first
+     * request needs them.
+     */
     @Bean
     SmartInitializingSingleton etcdDirectoryLoader(
         SharedDirectory directory, ObjectProvider<LoadBalancerClientFactory> balancers) {

@@ -4,13 +4,16 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Answers from the application's directory, without a call to etcd. */
+/**
+ * Spring Cloud's {@link DiscoveryClient} for etcd. It answers from the local cache in {@link
+ * SharedDirectory}, instead of calling etcd for each lookup.
+ */
 final class EtcdDiscoveryClient implements DiscoveryClient {
   static final String DESCRIPTION = "Services in etcd";
 
   /**
-   * After instances from properties and from other registries, which an outage of etcd must not
-   * hide.
+   * Makes Spring Cloud ask this client after the other discovery clients, so that an etcd outage
+   * cannot hide instances that come from properties or from other registries.
    */
   static final int ORDER = DEFAULT_ORDER + 1;
 
@@ -30,7 +33,10 @@ final class EtcdDiscoveryClient implements DiscoveryClient {
     return directory.await(directory.services());
   }
 
-  /** Reads nothing: a role that may not read other instances must not make its application down. */
+  /**
+   * Does nothing. The application's etcd role may lack permission to read other instances, and that
+   * must not make its health status {@code DOWN}.
+   */
   @Override
   public void probe() {}
 

@@ -6,8 +6,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Does the same as {@link EtcdDiscoveryClient}. With WebFlux on the class path, the load balancer
- * asks only reactive clients.
+ * The reactive counterpart of {@link EtcdDiscoveryClient}. If WebFlux is on the class path, Spring
+ * Cloud LoadBalancer uses only reactive discovery clients.
  */
 final class EtcdReactiveDiscoveryClient implements ReactiveDiscoveryClient {
   private final SharedDirectory directory;

@@ -6,11 +6,12 @@ import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * An entry of the registry, as Spring Cloud sees it. It is public for expressions and serializers.
+ * An instance from the etcd service registry, as a Spring Cloud {@link ServiceInstance}. The record
+ * is public only so that SpEL expressions and serializers can access it.
  */
 public record EtcdServiceInstance(String service, String id, ServiceAddress address)
     implements ServiceInstance {
-  /** The entry of the metadata that is "true" if the instance expects HTTPS. */
+  /** The metadata key whose value is "true" if the instance expects HTTPS. */
   static final String SECURE = "secure";
 
   @Override
@@ -23,7 +24,10 @@ public record EtcdServiceInstance(String service, String id, ServiceAddress addr
     return service;
   }
 
-  /** Spring puts the result into URLs as it is, so an IPv6 address has its brackets. */
+  /**
+   * Returns the host, with brackets if it is an IPv6 address, because Spring inserts the result
+   * into URLs unchanged.
+   */
   @Override
   public String getHost() {
     String hostAndPort = address.hostAndPort();

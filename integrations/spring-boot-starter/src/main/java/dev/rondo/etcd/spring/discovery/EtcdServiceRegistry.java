@@ -15,8 +15,9 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Spring Cloud's view of the registry. etcd lists only instances that are in service, so to set a
- * status is to register or to deregister. Neither blocks, nor needs etcd to be up.
+ * Spring Cloud's {@link ServiceRegistry} for etcd. etcd lists only instances that are in service,
+ * so setting the status of an instance registers or deregisters it. Neither operation blocks, and
+ * both work while etcd is down.
  */
 final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCloseable {
   private static final String UP = "UP";
@@ -26,7 +27,10 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
   private final dev.rondo.etcd.coordination.ServiceRegistry<ServiceAddress> registry;
   private final @Nullable ReadyRegistration application; // null without auto-registration
 
-  /** The instances that the application has registered by hand, until they have left. */
+  /**
+   * The additional instances that the application has registered explicitly. An entry is removed
+   * when its deregistration is complete.
+   */
   private final Map<Name, ServiceRegistration<ServiceAddress>> others = new ConcurrentHashMap<>();
 
   private record Name(String service, String id) {
@@ -111,7 +115,10 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
     }
   }
 
-  /** Returns a string, which says what etcd has confirmed. */
+  /**
+   * Returns the status that etcd has confirmed, as a string: {@code UP}, {@code OUT_OF_SERVICE} or
+   * {@code UNKNOWN}.
+   */
   @Override
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud's signature
   public <T> T getStatus(Registration instance) {
@@ -126,7 +133,10 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
     };
   }
 
-  /** Removes the instances that were registered by hand, and waits for etcd's confirmation. */
+  /**
+   * Deregisters the instances that the application has registered explicitly, and waits for etcd to
+   * confirm their removal.
+   */
   @Override
   public void close() {
     List<ServiceRegistration<ServiceAddress>> all;
@@ -137,7 +147,7 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
     for (ServiceRegistration<ServiceAddress> each : all) {
       each.close();
       if (each.status().state() != RegistrationStatus.State.LEFT) {
-        return; // etcd is down, and each of the others would wait as long
+        return; // etcd is down, so each remaining instance would wait for a timeout too
       }
     }
   }

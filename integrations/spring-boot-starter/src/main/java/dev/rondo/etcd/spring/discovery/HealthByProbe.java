@@ -6,9 +6,10 @@ import org.springframework.cloud.client.discovery.health.DiscoveryClientHealthIn
 import org.springframework.core.env.Environment;
 
 /**
- * Makes Spring Cloud's health indicator probe the discovery client, unless the application says
- * otherwise. By default it lists all services, which an application that only registers may not be
- * permitted to read.
+ * Changes a default of Spring Cloud's discovery health indicator, so that it calls the discovery
+ * client's {@code probe()} instead of listing all services. An application that only registers
+ * itself may lack permission to read that list. An explicit {@code use-services-query} property
+ * still applies.
  */
 final class HealthByProbe implements BeanPostProcessor {
   private static final String PROPERTY =

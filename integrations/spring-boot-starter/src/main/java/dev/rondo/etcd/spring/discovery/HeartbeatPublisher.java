@@ -8,14 +8,14 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes a {@link HeartbeatEvent} with the names of the services when they are first known, and
- * when they have changed. It is a lifecycle so that no event arrives while Spring creates or
- * destroys the listeners.
+ * Publishes a Spring Cloud {@link HeartbeatEvent} with the service names when they are first
+ * loaded, and whenever they change. It implements {@link SmartLifecycle} so that no event is
+ * published while Spring is creating or destroying the listener beans.
  */
 final class HeartbeatPublisher implements SmartLifecycle {
   private final SharedDirectory directory;
   private final ApplicationEventPublisher events;
-  private @Nullable Subscription subscription; // guarded by this; null unless it is running
+  private @Nullable Subscription subscription; // guarded by this; null while stopped
 
   HeartbeatPublisher(SharedDirectory directory, ApplicationEventPublisher events) {
     this.directory = directory;

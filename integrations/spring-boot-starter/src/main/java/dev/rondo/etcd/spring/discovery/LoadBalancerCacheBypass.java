@@ -12,9 +12,9 @@ import org.springframework.cache.Cache;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 
 /**
- * Keeps instances from etcd out of the load balancer's cache, which would serve them for 35 seconds
- * after they have left. This works with every chain of suppliers, and instances from other sources
- * are still cached.
+ * Keeps instances from etcd out of Spring Cloud LoadBalancer's cache, which would keep returning
+ * them for up to 35 seconds after they have deregistered. Wrapping the cache manager works with any
+ * chain of instance list suppliers. Instances from other sources are still cached.
  */
 final class LoadBalancerCacheBypass implements BeanPostProcessor {
   @Override

@@ -17,14 +17,20 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationContext;
 
-/** Finds out where callers reach this application, once its servers have started. */
+/**
+ * Determines the host, port and metadata with which this application registers. Unless the port is
+ * configured, it is known only after a web or gRPC server has started.
+ */
 final class OwnAddress implements SmartInitializingSingleton {
-  /** The entry of the metadata that Spring Boot Admin reads, and that Eureka's starter writes. */
+  /**
+   * The metadata key for Actuator's port. Spring Boot Admin reads this key, and Eureka's starter
+   * writes it too.
+   */
   private static final String MANAGEMENT_PORT = "management.port";
 
   private final RegistryProperties properties;
   private final ApplicationContext context;
-  private final List<Server> grpcServers = new CopyOnWriteArrayList<>(); // that are not beans
+  private final List<Server> grpcServers = new CopyOnWriteArrayList<>(); // those that are not beans
   private volatile boolean areBeansCreated;
 
   OwnAddress(RegistryProperties properties, ApplicationContext context) {
@@ -32,7 +38,10 @@ final class OwnAddress implements SmartInitializingSingleton {
     this.context = context;
   }
 
-  /** Until now, asking for a server's bean could have made a cycle with the bean that asks. */
+  /**
+   * Allows the lookup of gRPC server beans from here on. An earlier lookup could create a circular
+   * dependency with the bean that is asking for the address.
+   */
   @Override
   public void afterSingletonsInstantiated() {
     areBeansCreated = true;
@@ -42,7 +51,10 @@ final class OwnAddress implements SmartInitializingSingleton {
     grpcServers.add(server);
   }
 
-  /** Returns the address; empty if the application has no server, and no port is set. */
+  /**
+   * Returns the address, or empty if the application has no running server and no port is
+   * configured.
+   */
   Optional<ServiceAddress> find() {
     Binder binder = Binder.get(context.getEnvironment());
     Optional<InetSocketAddress> web = webSocket(binder);
@@ -57,7 +69,7 @@ final class OwnAddress implements SmartInitializingSingleton {
         .map(port -> new ServiceAddress(host(socket), port, metadata));
   }
 
-  /** Returns the host as far as it is known before a server has started. */
+  /** Returns the best guess for the host, for use before a server has started. */
   String expectedHost() {
     return host(Optional.of(webSocketAt(0, Binder.get(context.getEnvironment()))));
   }
@@ -81,7 +93,10 @@ final class OwnAddress implements SmartInitializingSingleton {
     return context.getEnvironment().getProperty("local." + server + ".port", Integer.class, 0);
   }
 
-  /** As in Spring Boot, any property of {@code server.ssl} turns it on. */
+  /**
+   * Returns whether the web server uses TLS. As in Spring Boot, any {@code server.ssl.*} property
+   * turns TLS on, unless {@code server.ssl.enabled} is false.
+   */
   private static boolean hasTls(Binder binder) {
     return binder.bind("server.ssl", Bindable.mapOf(String.class, Object.class)).isBound()
         && !Boolean.FALSE.equals(binder.bind("server.ssl.enabled", Boolean.class).orElse(true));

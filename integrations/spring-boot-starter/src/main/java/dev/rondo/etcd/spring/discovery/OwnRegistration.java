@@ -10,14 +10,15 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.core.env.Environment;
 
 /**
- * This application as its callers see it. Beans get it before the server has a port, and until then
- * it answers with what is known.
+ * The Spring Cloud {@link Registration} that describes this application. Beans can inject it before
+ * the server has a port. Until then, it returns only the values that are already known, and the
+ * port is 0.
  */
 final class OwnRegistration implements Registration {
   private final RegistryProperties properties;
   private final OwnAddress address;
   private final Environment environment;
-  private volatile @Nullable EtcdServiceInstance last; // as it was registered
+  private volatile @Nullable EtcdServiceInstance last; // the most recently registered values
 
   OwnRegistration(RegistryProperties properties, OwnAddress address, Environment environment) {
     this.properties = properties;
@@ -30,7 +31,10 @@ final class OwnRegistration implements Registration {
         .or(() -> Optional.ofNullable(environment.getProperty("spring.application.name")));
   }
 
-  /** Finds the address anew and keeps it; empty if the application has no port. */
+  /**
+   * Determines the address again and remembers the result. Returns empty if the application has no
+   * port.
+   */
   Optional<EtcdServiceInstance> resolve() {
     Optional<EtcdServiceInstance> found = find();
     last = found.orElse(null);
@@ -50,7 +54,10 @@ final class OwnRegistration implements Registration {
     return Optional.ofNullable(last).or(this::find);
   }
 
-  /** An application without a name is not registered, and has Spring Cloud's default here. */
+  /**
+   * Returns the service name. An application without a name is not registered, and gets Spring
+   * Cloud's default name here.
+   */
   @Override
   public String getServiceId() {
     return service().orElse("application");

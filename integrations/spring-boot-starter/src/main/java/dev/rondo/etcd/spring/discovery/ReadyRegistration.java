@@ -23,8 +23,9 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Keeps the application registered while it is running, ready and in service. Before its servers
- * stop, it leaves and waits for the drain time.
+ * Keeps the application registered in etcd while it is running, is ready for traffic, and has not
+ * been taken out of service. At shutdown, it deregisters the application and waits for the drain
+ * time before the servers stop, so that callers can notice the removal.
  */
 final class ReadyRegistration implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(ReadyRegistration.class);
@@ -40,9 +41,9 @@ final class ReadyRegistration implements SmartLifecycle {
   private boolean isRunning;
   private boolean isReady;
   private boolean isInService = true;
-  private boolean isWanted; // all three
+  private boolean isWanted; // running, ready and in service
   private @Nullable ServiceRegistration<ServiceAddress>
-      registration; // the last one, which may have left
+      registration; // the latest one, which may already be deregistered
 
   ReadyRegistration(
       ServiceRegistry<ServiceAddress> registry,
@@ -73,7 +74,10 @@ final class ReadyRegistration implements SmartLifecycle {
     }
   }
 
-  /** An operator's choice, which no change of readiness overrides. */
+  /**
+   * Takes the application out of service, or puts it back, at an operator's request. A change of
+   * readiness does not override this choice.
+   */
   synchronized void setInService(boolean isInService) {
     this.isInService = isInService;
     follow();
@@ -93,7 +97,10 @@ final class ReadyRegistration implements SmartLifecycle {
     }
   }
 
-  /** The contexts of load balancers and of the management server pass their events on. */
+  /**
+   * Returns whether the event comes from a child context. The contexts of load balancers and of the
+   * management server forward their events to the parent.
+   */
   private boolean isOfAChild(ApplicationEvent event) {
     return event.getSource() instanceof ApplicationContext source && !source.equals(context);
   }
@@ -126,7 +133,10 @@ final class ReadyRegistration implements SmartLifecycle {
         });
   }
 
-  /** Where another starter has the {@code Registration} bean, the event is that starter's too. */
+  /**
+   * Publishes the {@link InstanceRegisteredEvent}, at most once. If another starter provides the
+   * {@code Registration} bean, publishing the event is left to that starter.
+   */
   private void announce() {
     if (isRunning() && isAnnounced.compareAndSet(false, true)) {
       context
@@ -136,8 +146,9 @@ final class ReadyRegistration implements SmartLifecycle {
   }
 
   /**
-   * Spring stops its gRPC server in the same phase as this bean, and shuts executors down on this
-   * event. So it is not enough to wait for {@link #stop}.
+   * Deregisters and drains as soon as the context begins to close. Waiting for Spring to call
+   * {@link #stop} would be too late: Spring shuts executors down on this event, and stops its gRPC
+   * server in the same lifecycle phase as this bean.
    */
   @EventListener
   @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -180,7 +191,8 @@ final class ReadyRegistration implements SmartLifecycle {
   }
 
   /**
-   * Devtools closes the context like anyone else, so only the caller shows that it is a restart.
+   * Returns whether Spring Boot DevTools is restarting the application. DevTools closes the context
+   * in the normal way, so only the call stack reveals a restart.
    */
   private static boolean isRestartByDevtools() {
     return StackWalker.getInstance()
@@ -192,7 +204,10 @@ final class ReadyRegistration implements SmartLifecycle {
     return isRunning;
   }
 
-  /** The web server goes on too while a test's context is paused. */
+  /**
+   * Keeps the application registered while a test's context is paused, because the web server keeps
+   * running then too.
+   */
   @Override
   public boolean isPauseable() {
     return false;

@@ -16,23 +16,28 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.ClassUtils;
 
 /**
- * The properties of registration and discovery. Spring's processor copies these descriptions for
- * IDEs.
+ * The properties for service registration and service discovery. Spring's configuration processor
+ * copies the parameter descriptions into the metadata that IDEs show, so they must be plain text.
  *
- * @param root Prefix of the keys of all services.
- * @param service Name to register under. By default, spring.application.name.
- * @param instanceId Id of this instance, without slashes. By default, its host and port.
- * @param host Host that callers use. By default, the address that the server is bound to, or else
- *     the first one of this machine.
- * @param port Port that callers use. By default, that of the web server, or else of the gRPC
- *     server.
- * @param metadata What callers see besides the address, such as a zone or a weight.
- * @param ttl Time for which a crashed instance stays listed.
- * @param drainTime Time for which the application goes on serving after it has left.
- * @param grace Time for which callers keep the instances of a service that all vanish at once.
- * @param grpcScheme Scheme of the gRPC targets that are resolved in etcd.
- * @param grpcRoundRobin Whether the resolver supplies round_robin, in place of a channel's service
- *     config. By default, only without Spring Boot's gRPC client.
+ * @param root Key prefix under which all services are registered.
+ * @param service Service name to register under. Defaults to spring.application.name.
+ * @param instanceId Unique ID of this instance, which must not contain slashes. Defaults to the
+ *     host and port.
+ * @param host Host that callers connect to. Defaults to the server's bind address, or else to the
+ *     address of this machine that spring.cloud.inetutils selects.
+ * @param port Port that callers connect to. Defaults to the web server's port, or else to the gRPC
+ *     server's port.
+ * @param metadata Metadata to register with the address, such as a zone or a weight.
+ * @param ttl Time to live (TTL) of the registration, which is how long a crashed instance stays
+ *     listed.
+ * @param drainTime How long the application keeps serving requests at shutdown after it has
+ *     deregistered, so that callers can notice that it is gone.
+ * @param grace How long this application keeps using the instances of a service if all of them
+ *     vanish from etcd at once, for example after a restore from a backup.
+ * @param grpcScheme URI scheme of the gRPC targets that are resolved in etcd, as in etcd:///orders.
+ * @param grpcRoundRobin Whether to replace the service config of each gRPC channel that is resolved
+ *     in etcd with one that selects round_robin. Defaults to false if Spring Boot's gRPC client is
+ *     on the class path, and to true otherwise.
  */
 @ConfigurationProperties(RegistryProperties.PREFIX)
 record RegistryProperties(
@@ -53,7 +58,10 @@ record RegistryProperties(
   private static final String BOOT_GRPC_CLIENT =
       "org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration";
 
-  /** An empty value, as from {@code ${ZONE:}}, is not set. Spring does that for other types. */
+  /**
+   * Treats an empty string, such as the result of {@code ${ZONE:}}, as not set. Spring already does
+   * that for other types.
+   */
   RegistryProperties {
     root = root.isEmpty() ? ROOT : root;
     service = EtcdProperties.unlessEmpty(service);
@@ -74,7 +82,8 @@ record RegistryProperties(
   }
 
   EtcdNaming namingOn(Etcd etcd) {
-    // Spring Boot gives its channels round_robin, and a service config that must not be replaced.
+    // Spring Boot's gRPC channels already use round_robin, and have their own service config, which
+    // the resolver must not replace.
     boolean isRoundRobin =
         grpcRoundRobin != null ? grpcRoundRobin : !ClassUtils.isPresent(BOOT_GRPC_CLIENT, null);
     return checked(
@@ -84,7 +93,10 @@ record RegistryProperties(
                 .withRoundRobin(isRoundRobin));
   }
 
-  /** Runs code that passes these properties to the client, and reports one that it refuses. */
+  /**
+   * Runs code that passes these properties to the client. If the client rejects a value, the
+   * exception is converted to an {@link EtcdConfigurationException}.
+   */
   static <T> T checked(Supplier<T> code) {
     try {
       return code.get();
@@ -93,7 +105,7 @@ record RegistryProperties(
     }
   }
 
-  /** Shows no value, because metadata may be secret. */
+  /** Omits all values, because the metadata may contain secrets. */
   @Override
   public String toString() {
     return "RegistryProperties";

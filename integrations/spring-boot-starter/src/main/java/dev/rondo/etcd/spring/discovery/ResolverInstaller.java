@@ -8,8 +8,8 @@ import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
- * Installs the resolver for gRPC before beans build their channels, and removes it when the
- * application closes.
+ * Installs the gRPC name resolver for etcd before other beans build their channels, and removes it
+ * when the application shuts down.
  */
 final class ResolverInstaller
     implements BeanFactoryInitializer<ListableBeanFactory>, AutoCloseable {
@@ -25,7 +25,7 @@ final class ResolverInstaller
     try {
       return naming.installResolver(scheme);
     } catch (IllegalStateException taken) {
-      // The application may have its own resolver, and not need this one.
+      // Only warn, because the application may use its own resolver and not need ours.
       log.warn(
           "no resolver for gRPC was installed: {}."
               + " In Spring Boot, set the scheme with {}.grpc-scheme",
@@ -35,7 +35,10 @@ final class ResolverInstaller
     }
   }
 
-  /** Does nothing more, because Spring has just created this bean ahead of the others. */
+  /**
+   * Does nothing. This class implements the interface only so that Spring creates this bean before
+   * the other beans.
+   */
   @Override
   public void initialize(ListableBeanFactory beans) {}
 

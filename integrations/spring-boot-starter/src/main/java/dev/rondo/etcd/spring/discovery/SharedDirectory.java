@@ -18,8 +18,9 @@ import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The one directory of an application. It is opened at its first use, so an application that only
- * registers reads no other instance.
+ * Holds the application's single {@link ServiceDirectory}, the local cache of service instances
+ * that both discovery clients read. The directory is opened on first use, so an application that
+ * only registers itself never reads other instances.
  */
 final class SharedDirectory implements AutoCloseable {
   private final ServiceRegistry<ServiceAddress> registry;
@@ -47,19 +48,22 @@ final class SharedDirectory implements AutoCloseable {
   }
 
   /**
-   * Callers wait for the first attempt to load the directory. If that fails, they fail at once
-   * until a later one succeeds.
+   * Applies {@code reader} once the first attempt to load the directory has finished. If that
+   * attempt has failed, reads fail immediately until a later attempt succeeds.
    */
   private <T> CompletableFuture<T> read(Function<ServiceDirectory<ServiceAddress>, T> reader) {
     open();
     return tried.thenApply(reader);
   }
 
-  /** Adds a listener of the services' names. That does not open the directory. */
+  /**
+   * Adds a listener for changes to the list of service names. This method does not open the
+   * directory.
+   */
   Subscription onServicesChange(Consumer<List<String>> listener) {
     var subscribed = opened.thenApply(directory -> directory.onServicesChange(listener));
     return () -> {
-      subscribed.cancel(false); // if the directory is not open yet
+      subscribed.cancel(false); // in case the directory is not open yet
       var unused = subscribed.thenAccept(Subscription::close);
     };
   }
@@ -76,7 +80,8 @@ final class SharedDirectory implements AutoCloseable {
       throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      opened.join().awaitLoaded(Duration.ZERO); // throws, unless it was loaded just now
+      // throws CANCELLED, unless loading has just finished
+      opened.join().awaitLoaded(Duration.ZERO);
       return read.join();
     }
   }

@@ -1,7 +1,8 @@
 /**
- * Spring Cloud on the service registry. {@code EtcdDiscoveryAutoConfiguration} declares all beans.
- * {@code ReadyRegistration} registers the application, {@code EtcdServiceRegistry} is Spring
- * Cloud's way to it, and both discovery clients read one {@code SharedDirectory}.
+ * Implements Spring Cloud's service registration and service discovery on Rondo's service registry.
+ * Start with {@code EtcdDiscoveryAutoConfiguration}, which declares all beans. {@code
+ * ReadyRegistration} registers the application, {@code EtcdServiceRegistry} lets Spring Cloud
+ * control that registration, and both discovery clients read from one {@code SharedDirectory}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.discovery;

@@ -13,21 +13,23 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.integration.leader.Candidate;
 
 /**
- * The {@link Campaign} from a start of an initiator to its stop, with a term for each leadership.
+ * One run of an {@link EtcdLeaderInitiator}, from a start to the next stop. It runs a {@link
+ * Campaign}, and creates a {@link LeaderTerm} each time the candidate is elected.
  */
 final class Candidacy {
   /**
-   * Limits callbacks after {@code System.exit}, which may wait for the thread that has called it.
+   * Limits the wait for the remaining callbacks after a callback has called {@code System.exit}.
+   * They may be waiting for the thread that made that call, which never returns.
    */
   private static final Duration REVOCATION_TIMEOUT = Duration.ofSeconds(2);
 
   private final Candidate candidate;
   private final ApplicationEventPublisher events;
-  private final Object source; // of the events
+  private final Object source; // the source of the published events
   private final ThreadFactory threads;
   private final CompletableFuture<Campaign> campaign = new CompletableFuture<>();
   private volatile boolean isStopped;
-  private volatile @Nullable LeaderTerm term; // the last one
+  private volatile @Nullable LeaderTerm term; // the latest term, which may have ended
 
   Candidacy(
       Candidate candidate, ApplicationEventPublisher events, Object source, ThreadFactory threads) {
@@ -38,7 +40,8 @@ final class Candidacy {
   }
 
   /**
-   * Returns a factory with the caller's group and class loader, whoever starts a candidacy later.
+   * Returns a factory whose threads have the current thread's group and context class loader,
+   * regardless of which thread later starts a candidacy.
    */
   static ThreadFactory threads() {
     ThreadGroup group = Thread.currentThread().getThreadGroup();
@@ -52,7 +55,10 @@ final class Candidacy {
             candidate.getId(), this::lead, task -> threads.newThread(task).start()));
   }
 
-  /** Returns a future that completes when the term is revoked and the candidate has left. */
+  /**
+   * Stops campaigning. The returned future completes when the current term has been revoked and the
+   * candidate has left the election.
+   */
   CompletableFuture<Void> stop() {
     isStopped = true;
     CompletableFuture<Void> ended = campaign.thenCompose(Campaign::closeAsync);
@@ -72,7 +78,11 @@ final class Candidacy {
     return Optional.ofNullable(term).filter(LeaderTerm::isLeader);
   }
 
-  /** The callbacks have another thread, because the end of a term interrupts only onGranted. */
+  /**
+   * Runs one term. The campaign interrupts the current thread when the leadership ends. The
+   * callbacks run on a separate thread, because that interrupt must reach only {@code onGranted},
+   * and not the other callbacks.
+   */
   private void lead(Leadership leadership) {
     LeaderTerm next = new LeaderTerm(leadership, candidate.getRole());
     term = next;
@@ -92,7 +102,10 @@ final class Candidacy {
     }
   }
 
-  /** The callbacks' own thread never returns from {@code System.exit}. */
+  /**
+   * Runs the remaining callbacks on a new thread, because the original callback thread has called
+   * {@code System.exit} and never returns.
+   */
   private void revokeAfterExit(CandidateCallbacks callbacks) {
     CompletableFuture.runAsync(callbacks::revoke, task -> threads.newThread(task).start())
         .completeOnTimeout(null, REVOCATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -101,7 +114,9 @@ final class Candidacy {
   }
 
   /**
-   * Makes the campaign back off. It has no stack trace, because the cause is already in the log.
+   * Thrown to make the campaign back off after {@code onGranted} or an {@code OnGrantedEvent}
+   * listener has failed. It has no stack trace, because the original exception has already been
+   * logged.
    */
   private static final class FailedGrantException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -111,9 +126,12 @@ final class Candidacy {
     }
   }
 
-  /** Keeps an application without a server alive, as the thread of Spring's initiator does. */
+  /**
+   * A non-daemon thread. Like the thread of Spring's own leader initiator, it keeps the JVM alive
+   * in an application that has no server.
+   */
   private static final class CandidateThread extends Thread {
-    @SuppressWarnings("ThreadPriorityCheck") // restores the default
+    @SuppressWarnings("ThreadPriorityCheck") // sets the default priority
     CandidateThread(Runnable task, @Nullable ThreadGroup group, @Nullable ClassLoader loader) {
       super(group, task, "rondo-candidate", 0, /* inheritThreadLocals= */ false);
       setContextClassLoader(loader);

@@ -17,8 +17,8 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.util.CheckedRunnable;
 
 /**
- * Runs the application's code for one term. It logs each exception at once, because the next
- * callback may block or end the JVM.
+ * Calls the application's {@link Candidate} and event listeners for one leadership term. Each
+ * exception is logged immediately, because the next callback may block or exit the JVM.
  */
 final class CandidateCallbacks {
   private static final Logger log = LoggerFactory.getLogger(EtcdLeaderInitiator.class);
@@ -30,9 +30,9 @@ final class CandidateCallbacks {
   private final Deque<Runnable> revocation = new ConcurrentLinkedDeque<>(); // steps not started yet
 
   /**
-   * Creates the callbacks of a term.
+   * Creates the callbacks for one term.
    *
-   * @param source of the events
+   * @param source the source of the published events
    */
   CandidateCallbacks(
       Candidate candidate, ApplicationEventPublisher events, Object source, LeaderTerm term) {
@@ -43,10 +43,12 @@ final class CandidateCallbacks {
   }
 
   /**
-   * Grants the term, waits for its end, and revokes it. The first event comes before {@code
-   * onGranted}, because that may block for the whole term.
+   * Notifies the application that the term has begun, waits for the term to end, and notifies the
+   * application again. The {@code OnGrantedEvent} is published before {@code onGranted} is called,
+   * because that method may block for the whole term.
    *
-   * @return false if a listener of the grant or {@code onGranted} has thrown an exception
+   * @return false if {@code onGranted} or an {@code OnGrantedEvent} listener has thrown an
+   *     exception
    */
   boolean serve() {
     revocation.add(this::publishRevoked);
@@ -58,15 +60,15 @@ final class CandidateCallbacks {
       revocation.addFirst(() -> run("Candidate.onRevoked", () -> candidate.onRevoked(term)));
       isGranted = run("Candidate.onGranted", () -> term.serve(candidate));
     } else {
-      term.yield(); // or it would lead although the endpoints of its role may not have started
+      term.yield(); // do not stay the leader, because the role's endpoints may not have started
     }
     revoke();
     return isGranted;
   }
 
   /**
-   * Runs the steps of the revocation that have not started yet. If a callback has called {@code
-   * System.exit}, another thread continues here.
+   * Runs the revocation steps that have not started yet. If a callback has called {@code
+   * System.exit}, another thread calls this method to run the remaining steps.
    */
   void revoke() {
     for (Runnable step = revocation.poll(); step != null; step = revocation.poll()) {
@@ -82,7 +84,11 @@ final class CandidateCallbacks {
     }
   }
 
-  /** Spring skips the listeners after one that throws, and its own may be among them. */
+  /**
+   * Stops the Spring Integration endpoints that have this term's role. Spring's own listener
+   * normally does that. However, when a listener throws an exception, Spring skips the remaining
+   * listeners, which may include its own.
+   */
   void stopEndpoints() {
     if (events instanceof BeanFactory beans) {
       run(
@@ -107,14 +113,15 @@ final class CandidateCallbacks {
       }
       return false;
     } finally {
-      var unused = Thread.interrupted(); // the next callback may have to wait
+      var unused = Thread.interrupted(); // clear the flag, so the next callback can block
     }
   }
 
   /**
-   * A term often ends by an outage, a loss or a stop, so a call that fails for these reasons needs
-   * no stack trace. That does not apply if an exception of the application wraps it or is attached
-   * to it.
+   * Returns whether the exception only reflects the end of the term, and so needs no stack trace in
+   * the log. A term often ends because of an outage, a lost leadership or a stop, and etcd calls
+   * then fail for the same reason. Returns false if an exception from the application wraps the
+   * etcd exception or is attached to it.
    */
   private static boolean isOnlyEndOfTerm(Throwable thrown) {
     if (!(thrown instanceof EtcdException known)
@@ -129,7 +136,10 @@ final class CandidateCallbacks {
     };
   }
 
-  /** The connection attaches the failed attempts of a call as suppressed exceptions. */
+  /**
+   * Returns whether a suppressed exception comes from the client itself, which attaches the failed
+   * attempts of a call as suppressed exceptions.
+   */
   private static boolean isEarlierAttempt(Throwable suppressed) {
     return suppressed.getClass().getName().startsWith(Connection.class.getPackageName() + ".");
   }

@@ -15,20 +15,30 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 
 /**
- * Has a {@link Candidate} stand in the {@link Election} that its role names, for as long as this
- * bean runs. It starts without waiting for etcd, and stands again after each term and each failure.
- * Safe for use by many threads.
+ * Runs a leader election in etcd for a Spring Integration {@link Candidate}. The candidate's role
+ * is the name of the {@link Election}. The initiator starts without waiting for etcd. Until it is
+ * stopped, it campaigns again after each term (one period as the leader) and after each failure.
+ * Thread-safe.
+ *
+ * <pre>{@code
+ * @Bean
+ * EtcdLeaderInitiator reportsLeader(Etcd etcd) {
+ *   var candidate = new DefaultCandidate(UUID.randomUUID().toString(), "reports");
+ *   return new EtcdLeaderInitiator(etcd.coordination(), candidate);
+ * }
+ * }</pre>
  *
  * <p>For each {@link LeaderTerm}, one thread publishes an {@code OnGrantedEvent}, calls {@code
- * onGranted}, waits for the end of the term, calls {@code onRevoked}, publishes an {@code
- * OnRevokedEvent}, and only then resigns. If {@code onGranted} blocks, the end of the term
- * interrupts it. If it or a listener throws, the term ends. If a callback calls {@code
- * System.exit}, another thread makes the remaining calls when the term ends, and gets two seconds
- * for them.
+ * onGranted}, waits for the term to end, calls {@code onRevoked}, and publishes an {@code
+ * OnRevokedEvent}. Only then does the candidate resign. {@code onGranted} may block, in which case
+ * its thread is interrupted when the term ends. If {@code onGranted} or an event listener throws an
+ * exception, the term ends. If a callback calls {@code System.exit}, another thread runs the
+ * remaining callbacks when the term ends, and the initiator waits up to two seconds for them.
  *
- * <p>If somebody else revokes the leader's lease, the next candidate may lead before this one knows
- * of its loss. So write through {@link LeaderTerm#kv}, and pass {@link LeaderTerm#token} to other
- * systems.
+ * <p>There can briefly be two leaders. For example, if somebody else revokes the leader's lease,
+ * the next candidate may be elected before the former leader notices. If work must never overlap,
+ * write through {@link LeaderTerm#kv}, and pass the fencing token from {@link LeaderTerm#token} to
+ * other systems.
  */
 public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
   private final Election election;
@@ -37,19 +47,25 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   private volatile ApplicationEventPublisher events = event -> {};
   private volatile boolean isAutoStartup = true;
   private volatile int phase = Integer.MAX_VALUE - 1000;
-  private volatile @Nullable Candidacy candidacy; // of the last start; written under this
+  private volatile @Nullable Candidacy candidacy; // from the latest start; written under this
 
-  /** Creates an initiator with the time to live of {@code coordination}: 10 seconds by default. */
+  /**
+   * Creates an initiator that uses the TTL (time to live) of {@code coordination}, which is 10
+   * seconds by default.
+   */
   public EtcdLeaderInitiator(CoordinationClient coordination, Candidate candidate) {
     this(coordination, candidate, coordination.ttl());
   }
 
   /**
-   * Creates an initiator.
+   * Creates an initiator with the given TTL (time to live).
    *
-   * @param coordination has the namespace and the call settings; its session is not used
-   * @param candidate its id is the value that {@link Election#leader} returns
-   * @param ttl how long others wait for a leader that has crashed; at least one second
+   * @param coordination supplies the namespace and the call settings. If it has its own session,
+   *     that session is not used.
+   * @param candidate the candidate, whose ID is the value that {@link Election#leader} returns
+   *     while it is the leader
+   * @param ttl how long other candidates have to wait after the leader has crashed; at least one
+   *     second
    */
   public EtcdLeaderInitiator(CoordinationClient coordination, Candidate candidate, Duration ttl) {
     Objects.requireNonNull(candidate.getId(), "the id of the candidate");
@@ -57,12 +73,15 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
     this.candidate = candidate;
   }
 
-  /** Returns the current term; empty unless the candidate leads. */
+  /** Returns the current term, or empty if this candidate is not the leader. */
   public Optional<LeaderTerm> term() {
     return Optional.ofNullable(candidacy).flatMap(Candidacy::term);
   }
 
-  /** Returns a context that always refers to the current term, and so may be kept. */
+  /**
+   * Returns a {@link Context} that always refers to the current term. Unlike a {@link LeaderTerm},
+   * you can keep it across terms.
+   */
   public Context getContext() {
     return new Context() {
       @Override
@@ -86,17 +105,20 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   public synchronized void start() {
     if (!isRunning()) {
       var next = new Candidacy(candidate, events, this, threads);
-      CompletableFuture<Void> previous = withdraw(); // its callbacks may still run
+      CompletableFuture<Void> previous = withdraw(); // its callbacks may still be running
       candidacy = next;
       var unused = previous.thenRun(() -> next.start(election));
     }
   }
 
   /**
-   * Leaves the election, and waits until the term has been revoked and the candidate has resigned.
-   * Called by a candidate or a listener on the thread of an initiator, it does not wait. It treats
-   * callbacks that do not return as {@link dev.rondo.etcd.coordination.Leadership#stopAndJoin}
-   * does.
+   * Leaves the election, and waits until the current term's callbacks have finished and the
+   * candidate has resigned. If you call this method from a candidate callback or an event listener
+   * on the thread of any initiator, it returns without waiting.
+   *
+   * <p>The wait has no timeout, and an interrupt does not end it. If a callback is still running
+   * after one TTL, the client logs a warning and continues to wait; see {@link
+   * dev.rondo.etcd.coordination.Leadership#stopAndJoin}.
    */
   @Override
   public void stop() {
@@ -106,12 +128,15 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
     }
   }
 
-  /** Does the same as {@link #stop()} without blocking, so that Spring can limit the wait. */
+  /**
+   * Leaves the election like {@link #stop()}, but runs {@code callback} when done instead of
+   * blocking. This lets Spring apply its shutdown timeout.
+   */
   @Override
   public void stop(Runnable callback) {
     CompletableFuture<Void> ended = withdraw();
     if (Candidacy.isOnCandidateThread()) {
-      callback.run(); // a listener closes the application, and Spring would wait for its own thread
+      callback.run(); // a listener is closing the context, and must not wait for itself
     } else {
       var unused = ended.thenRun(callback);
     }
@@ -133,7 +158,7 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
     return isAutoStartup;
   }
 
-  /** Sets whether the application context starts this bean, as it does by default. */
+  /** Sets whether the application context starts this bean automatically. The default is true. */
   public void setAutoStartup(boolean isAutoStartup) {
     this.isAutoStartup = isAutoStartup;
   }
@@ -144,7 +169,8 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   }
 
   /**
-   * Sets the phase. The default is that of Spring's initiator, {@code Integer.MAX_VALUE - 1000}.
+   * Sets the lifecycle phase. The default is {@code Integer.MAX_VALUE - 1000}, as for Spring's own
+   * leader initiator.
    */
   public void setPhase(int phase) {
     this.phase = phase;

@@ -18,13 +18,28 @@ import org.springframework.integration.util.CheckedCallable;
 import org.springframework.integration.util.CheckedRunnable;
 
 /**
- * Spring Integration's locks, in etcd. A lock that nobody holds or refers to is garbage collected,
- * so there is nothing to expire. Safe for use by many threads.
+ * A Spring Integration {@link LockRegistry} whose locks are reentrant distributed locks in etcd.
+ * The starter declares a bean of this type unless the application has another registry.
+ * Thread-safe.
  *
- * <p>{@code executeLocked} throws {@code GUARD_FAILED} if the lock was lost during the task. If the
- * task has failed too, its exception is thrown, with the loss as a suppressed one.
+ * <pre>{@code
+ * FencedLock lock = locks.obtain("order/" + order);
+ * lock.lock();
+ * try {
+ *   lock.held().kv().put("shipped/" + order, "yes"); // rejected if the lock is lost
+ * } finally {
+ *   lock.unlock();
+ * }
+ * }</pre>
+ *
+ * <p>The client renews held locks automatically, and a lock object that nobody holds or refers to
+ * is garbage collected. The registry therefore has no methods to renew or expire locks.
+ *
+ * <p>If the lock is lost while a task is running, {@code executeLocked} throws an {@code
+ * EtcdException} with the code {@code GUARD_FAILED}. If the task has also failed, it throws the
+ * task's exception instead, and attaches the lock loss as a suppressed exception.
  */
-@SuppressWarnings("try") // the tasks do not refer to their Unlock
+@SuppressWarnings("try") // the try blocks do not use their Unlock variable
 public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   private final CoordinationClient coordination;
   private final String prefix;
@@ -32,11 +47,11 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   private final ReferenceQueue<FencedLock> collected = new ReferenceQueue<>();
 
   /**
-   * Creates a registry, without a call to etcd.
+   * Creates a registry, without calling etcd.
    *
-   * @param coordination has the time to live and the call settings of the locks
-   * @param prefix begins the name of each lock; unlike a namespace, it does not apply to guarded
-   *     writes
+   * @param coordination supplies the TTL (time to live) and the call settings for the locks
+   * @param prefix is prepended to the name of each lock. Unlike a namespace, it is not prepended to
+   *     the keys that you write through a held lock's {@code kv()}.
    */
   public EtcdLockRegistry(CoordinationClient coordination, String prefix) {
     this.coordination = coordination;
@@ -44,10 +59,12 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   }
 
   /**
-   * Returns the lock whose name is the prefix and the text of this key, without a call to etcd.
+   * Returns the lock for a key, without acquiring it or calling etcd. The lock's name is the
+   * registry's prefix followed by the key as a string.
    *
-   * @param lockKey text, a number, a {@link UUID} or an enum constant
-   * @throws IllegalArgumentException for other keys, whose text may differ between processes
+   * @param lockKey a {@link CharSequence}, a {@link Number}, a {@link UUID} or an enum constant
+   * @throws IllegalArgumentException if the key has another type, because its string form may
+   *     differ between processes
    */
   @Override
   public FencedLock obtain(Object lockKey) {
@@ -101,8 +118,9 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   }
 
   /**
-   * Spring's methods unlock in a {@code finally} block, where a lost lock would hide the task's
-   * exception.
+   * Releases a lock in a try-with-resources statement. Spring's default {@code executeLocked}
+   * methods unlock in a {@code finally} block, where the exception for a lost lock would replace
+   * the task's exception.
    */
   private interface Unlock extends AutoCloseable {
     @Override

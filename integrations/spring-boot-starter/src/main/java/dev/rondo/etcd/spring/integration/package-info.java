@@ -1,10 +1,10 @@
 /**
- * Locks and leaders for Spring Integration: {@link
- * dev.rondo.etcd.spring.integration.EtcdLockRegistry} and {@link
- * dev.rondo.etcd.spring.integration.EtcdLeaderInitiator}.
+ * Distributed locks and leader election in etcd for Spring Integration. Start with {@link
+ * dev.rondo.etcd.spring.integration.EtcdLockRegistry} for locks, or with {@link
+ * dev.rondo.etcd.spring.integration.EtcdLeaderInitiator} for leader election.
  *
- * <p>Each start of an initiator makes a {@code Candidacy}, whose campaign serves one {@link
- * dev.rondo.etcd.spring.integration.LeaderTerm} after another.
+ * <p>While an initiator is running, it campaigns for the leadership. Each period as the leader is
+ * represented by a {@link dev.rondo.etcd.spring.integration.LeaderTerm}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.integration;

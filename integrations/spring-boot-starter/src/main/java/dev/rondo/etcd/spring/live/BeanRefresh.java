@@ -5,7 +5,10 @@ import java.util.Set;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** Brings beans up to date after the environment has changed. Only Spring Cloud can do that. */
+/**
+ * Updates beans after the environment has changed. This needs Spring Cloud, so without Spring
+ * Cloud, the implementation does nothing.
+ */
 public interface BeanRefresh {
   static BeanRefresh of(ConfigurableApplicationContext context) {
     return ClassUtils.isPresent(
@@ -16,19 +19,25 @@ public interface BeanRefresh {
   }
 
   /**
-   * Refreshes the beans. A failure is logged.
+   * Refreshes the beans. Failures are logged instead of thrown.
    *
    * @param properties the names of the changed properties
-   * @param beans the {@code @ConfigurationProperties} beans whose values may have changed
+   * @param beans the names of the {@code @ConfigurationProperties} beans whose values may have
+   *     changed
    */
   void refresh(Set<String> properties, List<String> beans);
 
   /**
-   * Runs {@code action} after others have changed the environment, before beans are bound again.
+   * Registers {@code action} to run whenever something other than the starter has changed the
+   * environment, for example {@code /actuator/refresh}. The action runs before Spring Cloud rebinds
+   * the beans.
    */
   default void afterOtherChanges(Runnable action) {}
 
-  /** Runs {@code change} while no other refresh changes the environment. Calls may be nested. */
+  /**
+   * Runs {@code change} under a lock that keeps any other refresh from changing the environment.
+   * The lock is reentrant.
+   */
   default void exclusively(Runnable change) {
     change.run();
   }

@@ -21,15 +21,16 @@ import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
 /**
- * Says why a binding has failed. It uses only names and types, because the messages of converters,
- * validators and constructors quote values.
+ * Describes binding failures without revealing property values, which may be secrets. The
+ * descriptions use only names and types, because exception messages from converters, validators and
+ * constructors often quote values.
  */
 public final class BindFailures {
   private BindFailures() {}
 
   /**
-   * Describes the first failed binding among the causes, or else the type and the place of the root
-   * cause.
+   * Describes the first {@link BindException} in the chain of causes. If there is none, returns the
+   * class of the root cause and the source line that has thrown it.
    */
   public static String describe(Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -42,7 +43,10 @@ public final class BindFailures {
         + Stream.of(cause.getStackTrace()).findFirst().map(place -> " at " + place).orElse("");
   }
 
-  /** Returns a copy for the log, with all classes and stack traces but without the messages. */
+  /**
+   * Returns a copy of {@code failure} that is safe to log. It keeps all class names and stack
+   * traces, but omits the messages.
+   */
   public static Throwable withoutMessages(Throwable failure) {
     return withoutMessages(failure, Collections.newSetFromMap(new IdentityHashMap<>()));
   }
@@ -61,9 +65,9 @@ public final class BindFailures {
   }
 
   /**
-   * Returns whether a message of {@code failure} or of an attached exception may quote a value.
-   * That is so if Spring has failed to bind, convert or inject something, or if a message contains
-   * one of {@code values}.
+   * Returns whether the message of {@code failure}, or of one of its causes or suppressed
+   * exceptions, may quote a property value. We assume so if Spring has failed to bind, convert or
+   * inject something, or if a message contains one of {@code values}.
    */
   static boolean mayQuoteValue(Throwable failure, List<String> values) {
     Set<Throwable> all = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -104,7 +108,8 @@ public final class BindFailures {
                       + " is unknown, or comes after a gap in a list's indexes")
           .collect(joining(", "));
     }
-    ConfigurationProperty last = failure.getProperty(); // of a component, if a constructor threw
+    // a record component, if a constructor threw
+    ConfigurationProperty last = failure.getProperty();
     String origin = last != null && last.getName().equals(failure.getName()) ? from(last) : "";
     return "%s%s is not a valid %s (%s%s)"
         .formatted(
@@ -115,7 +120,10 @@ public final class BindFailures {
             placeInApplication(cause));
   }
 
-  /** Names the line of a constructor, setter or converter of the application that has thrown. */
+  /**
+   * Returns the source line in the application's constructor, setter or converter that has thrown
+   * the exception, or an empty string if Spring has thrown it.
+   */
   private static String placeInApplication(Throwable cause) {
     return Stream.of(cause.getStackTrace())
         .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
@@ -135,7 +143,10 @@ public final class BindFailures {
     return origin == null ? "" : " from " + origin;
   }
 
-  /** Stands for an exception whose message may quote a value. */
+  /**
+   * Replaces an exception whose message may quote a value. It keeps only the class name and the
+   * stack trace.
+   */
   private static final class RedactedException extends Exception {
     private static final long serialVersionUID = 1L;
 

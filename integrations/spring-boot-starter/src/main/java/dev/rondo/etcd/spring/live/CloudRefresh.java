@@ -14,14 +14,19 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * Tells Spring Cloud what has changed. Its {@code ContextRefresher} would also load all other
- * imports again, and bind all beans again, which resets those that code has set up, such as the
- * properties of Gateway's discovery locator.
+ * Refreshes beans through Spring Cloud, and rebinds only the beans that a change affects.
+ *
+ * <p>Spring Cloud's own {@code ContextRefresher} does too much for this purpose. It reloads all
+ * other imports, and rebinds all beans. That resets values that code has set in those beans, such
+ * as the properties of Spring Cloud Gateway's discovery locator.
  */
 final class CloudRefresh implements BeanRefresh {
   private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
 
-  /** A shorter value, such as a digit, occurs in many messages by chance. */
+  /**
+   * The minimum length of a value that is searched for in exception messages. A shorter value, such
+   * as a single digit, occurs in many messages by chance.
+   */
   private static final int SHORTEST_SECRET = 4;
 
   private final ConfigurableApplicationContext context;
@@ -39,7 +44,7 @@ final class CloudRefresh implements BeanRefresh {
     context
         .getBeanProvider(ConfigurationPropertiesRebinder.class)
         .ifUnique(rebinder -> beans.forEach(bean -> rebind(rebinder, bean)));
-    // With the context as its source, the event would make the rebinder bind all beans.
+    // If the event's source were the context, Spring Cloud's rebinder would rebind all beans.
     notifyListeners(
         properties, () -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
     notifyListeners(properties, scope::refreshAll);
@@ -76,7 +81,7 @@ final class CloudRefresh implements BeanRefresh {
               .filter(value -> value.length() >= SHORTEST_SECRET)
               .toList();
       return BindFailures.mayQuoteValue(failure, values);
-    } catch (RuntimeException e) { // a value cannot be read, so it cannot be ruled out
+    } catch (RuntimeException e) { // a value is unreadable, so assume that it is quoted
       return true;
     }
   }
@@ -96,7 +101,7 @@ final class CloudRefresh implements BeanRefresh {
 
   private record OtherChanges(ApplicationContext context, Runnable action)
       implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
-    /** The events to which the rebinder responds. */
+    /** Runs the action for the same events that make Spring Cloud's rebinder rebind all beans. */
     @Override
     public void onApplicationEvent(EnvironmentChangeEvent event) {
       if (context.equals(event.getSource()) || event.getKeys().equals(event.getSource())) {
@@ -110,7 +115,10 @@ final class CloudRefresh implements BeanRefresh {
     }
   }
 
-  /** The refresher's methods are synchronized. It would write an older revision back. */
+  /**
+   * Locks the {@code ContextRefresher}, whose own methods are synchronized. Otherwise, a concurrent
+   * refresh could overwrite a new revision with an older one.
+   */
   @Override
   public void exclusively(Runnable change) {
     Object refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();

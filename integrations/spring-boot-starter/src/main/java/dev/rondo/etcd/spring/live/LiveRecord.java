@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The current record of one type, and its listeners. */
+/**
+ * The implementation of {@link Live}. It holds the current record of one type, and the listeners
+ * for that record.
+ */
 final class LiveRecord<T extends Record> implements Live<T> {
   private static final Logger LOG = LoggerFactory.getLogger(LiveRecord.class);
 
@@ -61,7 +64,7 @@ final class LiveRecord<T extends Record> implements Live<T> {
 
     void call() {
       try {
-        if (listeners.contains(this)) { // an earlier listener may have closed it
+        if (listeners.contains(this)) { // an earlier listener may have unsubscribed this one
           listener.accept(current);
         }
       } catch (Throwable thrown) {

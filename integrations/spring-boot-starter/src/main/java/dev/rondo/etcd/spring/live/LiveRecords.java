@@ -8,7 +8,10 @@ import java.util.Set;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** The live records of an application, one of each type. Safe for use by multiple threads. */
+/**
+ * Holds an application's {@link Live} records, one per record type, and updates them together.
+ * Thread-safe.
+ */
 public final class LiveRecords {
   private final ConfigurableEnvironment environment;
   private final PropertiesBinder binder;
@@ -23,7 +26,7 @@ public final class LiveRecords {
     return binder;
   }
 
-  /** Returns the handle for a type, which is bound when it is first asked for. */
+  /** Returns the {@link Live} for a record type. The first call for a type binds the record. */
   @SuppressWarnings("unchecked") // each record is stored under its own type
   public synchronized <T extends Record> Live<T> of(Class<T> type) {
     return (Live<T>)
@@ -32,11 +35,12 @@ public final class LiveRecords {
   }
 
   /**
-   * Binds all records from {@code next}. Only if all are valid, runs {@code commit}, replaces the
-   * records and notifies their listeners.
+   * Binds all records from {@code next}. If all of them are valid, this method runs {@code commit},
+   * replaces the records that have changed, and notifies their listeners.
    *
-   * @param commit makes the application's environment like {@code next}, or throws
-   * @throws EtcdConfigurationException if a record is not valid; nothing has changed then
+   * @param commit updates the application's environment to match {@code next}. It may throw to
+   *     reject the update.
+   * @throws EtcdConfigurationException if a record is invalid, in which case nothing has changed
    */
   public void update(ConfigurableEnvironment next, Runnable commit) {
     replace(next, commit).forEach(LiveRecord::notifyListeners);

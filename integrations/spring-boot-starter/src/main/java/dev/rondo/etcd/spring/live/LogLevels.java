@@ -22,8 +22,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.MultiValueMap;
 
 /**
- * Gives loggers the levels that {@code logging.level.*} and {@code logging.group.*} would give them
- * at a start. Spring Cloud knows no groups, and leaves a level on when its property is gone.
+ * Applies changes of {@code logging.level.*} and {@code logging.group.*} at run time, so that
+ * loggers get the levels that these properties would give them at startup. Spring Cloud's own
+ * support is not enough: it ignores groups, and does not reset a level when its property is
+ * removed.
  */
 public final class LogLevels {
   private static final Logger LOG = LoggerFactory.getLogger(LogLevels.class);
@@ -40,7 +42,10 @@ public final class LogLevels {
   private final @Nullable LoggerGroups groupsOfStart;
   private final Set<String> declaredGroups;
 
-  /** The levels that loggers had before a change gave them a property. */
+  /**
+   * The level that each logger had before a change added a property for it. That level is restored
+   * when the property is removed.
+   */
   private final Map<String, @Nullable LogLevel> covered = new HashMap<>();
 
   public LogLevels(ApplicationContext context) {
@@ -51,9 +56,10 @@ public final class LogLevels {
   }
 
   /**
-   * Returns what changes the levels of the application's environment into those of {@code next}.
+   * Validates the log levels in {@code next}, and returns an action that switches the loggers from
+   * their current levels to those levels.
    *
-   * @throws EtcdConfigurationException if a level is not valid
+   * @throws EtcdConfigurationException if a level is invalid
    */
   public Runnable prepare(Environment next) {
     try {
@@ -88,7 +94,7 @@ public final class LogLevels {
   private static void set(LoggingSystem logging, String logger, @Nullable LogLevel level) {
     try {
       logging.setLogLevel(logger.equals(ROOT) ? null : logger, level);
-    } catch (RuntimeException e) { // Spring Boot goes on too
+    } catch (RuntimeException e) { // not fatal, as in Spring Boot itself
       LOG.warn("Cannot set the level of the logger {}", logger, e);
     }
   }

@@ -24,7 +24,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds and checks the {@code @ConfigurationProperties} beans that a change concerns. */
+/**
+ * Finds the {@code @ConfigurationProperties} beans that a configuration change affects, and checks
+ * that they can be bound with the new values.
+ */
 public final class PropertiesBeans {
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory factory;
@@ -37,9 +40,10 @@ public final class PropertiesBeans {
   }
 
   /**
-   * Returns the names of the beans whose values may differ in {@code next}.
+   * Returns the names of the beans whose values may be different in {@code next}.
    *
-   * @param changed the properties that differ in their sources
+   * @param changed the names of the properties that have changed directly. This method also
+   *     considers properties that change indirectly, through a placeholder.
    */
   public List<String> affectedBy(Set<String> changed, ConfigurableEnvironment next) {
     if (changed.isEmpty()) {
@@ -59,7 +63,10 @@ public final class PropertiesBeans {
         || injectsValues(typeOf(bean));
   }
 
-  /** A {@code @Value} may read any property. */
+  /**
+   * Returns whether the class has a {@code @Value} field or method. A {@code @Value} can read any
+   * property, so every change affects such a bean.
+   */
   private static boolean injectsValues(Class<?> type) {
     List<AnnotatedElement> members = new ArrayList<>();
     ReflectionUtils.doWithFields(type, members::add);
@@ -87,20 +94,23 @@ public final class PropertiesBeans {
           && !next.resolvePlaceholders(value.toString())
               .equals(context.getEnvironment().resolvePlaceholders(value.toString()));
     } catch (RuntimeException e) {
-      return true; // it matters only if a bean reads it, and check() reports that
+      return true; // assume a change; if a bean reads the property, check() reports the failure
     }
   }
 
   /**
-   * Binds a new instance of each bean from {@code next}, as the next start would.
+   * Checks the beans by binding a throwaway instance of each from {@code next}, as the next startup
+   * would.
    *
-   * @throws EtcdConfigurationException if that fails, although it works with the current values
+   * @throws EtcdConfigurationException if a bean can be bound with the current values, but not with
+   *     the new values
    */
   public void check(List<String> beans, ConfigurableEnvironment next) {
     for (String bean : beans) {
       if (canBeMadeAnew(bean)) {
         Optional<EtcdConfigurationException> failure = tryToBind(bean, next);
-        // A bean may be valid only with what its factory method sets.
+        // If binding also fails with the current values, the change is not to blame. The bean may
+        // be valid only with values that its factory method sets.
         if (failure.isPresent() && tryToBind(bean, context.getEnvironment()).isEmpty()) {
           throw failure.get();
         }
@@ -118,7 +128,11 @@ public final class PropertiesBeans {
     }
   }
 
-  /** Other constructors need other beans, and may do anything with them. */
+  /**
+   * Returns whether it is safe to create a throwaway instance, which requires constructor binding
+   * or a sole constructor without parameters. Other constructors take other beans, and may have
+   * side effects on them.
+   */
   private boolean canBeMadeAnew(String bean) {
     Constructor<?>[] constructors = typeOf(bean).getDeclaredConstructors();
     return (constructors.length == 1 && constructors[0].getParameterCount() == 0)
@@ -131,7 +145,10 @@ public final class PropertiesBeans {
         Objects.requireNonNullElse(factory.getType(bean, false), Object.class));
   }
 
-  /** That of the factory method comes last, and overrides that of the class. */
+  /**
+   * Returns the bean's {@code @ConfigurationProperties} annotation. An annotation on the factory
+   * method is listed last, and overrides an annotation on the class.
+   */
   private Optional<ConfigurationProperties> annotationOf(String bean) {
     if (factory.getBeanDefinition(bean).isAbstract()) {
       return Optional.empty();

@@ -36,8 +36,9 @@ import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 
 /**
- * Binds and validates a record or a bean. Spring Boot's own binder of beans is not public, and
- * reads only the application's current environment.
+ * Binds and validates a {@code @ConfigurationProperties} record or bean from any environment.
+ * Spring Boot's own binder for these beans is not public, and can only read the application's
+ * current environment.
  */
 final class PropertiesBinder {
   private final ApplicationConversionService conversions = new ApplicationConversionService();
@@ -51,7 +52,10 @@ final class PropertiesBinder {
         conversions, context.getBeanFactory(), ConfigurationPropertiesBinding.VALUE);
   }
 
-  /** Returns a binder with the converters of {@code wanted}, which may be a child context. */
+  /**
+   * Returns a binder that uses the converters of the context {@code wanted}, which may be a child
+   * context.
+   */
   PropertiesBinder forContext(ConfigurableApplicationContext wanted) {
     return wanted.equals(context) ? this : new PropertiesBinder(wanted);
   }
@@ -64,14 +68,17 @@ final class PropertiesBinder {
           "Live needs a record with @ConfigurationProperties, but was given " + type.getName());
     }
     T bound = bind(type, annotation, environment, BindHandler.DEFAULT);
-    if (bound == null) { // ignoreInvalidFields has swallowed the failure of the record itself
+    if (bound == null) { // ignoreInvalidFields has suppressed a failure of the whole record
       throw new EtcdConfigurationException(
           annotation.prefix() + " is not a valid " + type.getSimpleName());
     }
     return bound;
   }
 
-  /** Throws if a bean cannot be bound. Spring ignores a value for the prefix of a bean. */
+  /**
+   * Throws if a bean cannot be bound. Like Spring, this method ignores a value that is assigned to
+   * the bean's prefix itself.
+   */
   void checkBean(
       Class<?> type, ConfigurationProperties annotation, ConfigurableEnvironment environment) {
     bind(type, annotation, environment, new IgnoreTopLevelConverterNotFoundBindHandler());
@@ -102,7 +109,10 @@ final class PropertiesBinder {
     }
   }
 
-  /** Says where the prefix itself has a value, which Spring's exception does not. */
+  /**
+   * If a value is assigned to the prefix itself, returns a message fragment that says where.
+   * Spring's exception does not include that information.
+   */
   private static String singleValue(
       List<ConfigurationPropertySource> sources, ConfigurationPropertyName prefix) {
     return sources.stream()
@@ -119,8 +129,10 @@ final class PropertiesBinder {
   }
 
   /**
-   * A value for the prefix itself is a mistake, such as a missing space in YAML. This hides the two
-   * that are not: an empty section, and an environment variable that happens to have that name.
+   * Returns the property sources to bind from. A value that is assigned to the prefix itself is
+   * usually a mistake, such as a missing space in YAML, and makes binding fail. This method filters
+   * out the two harmless cases: an empty section, and an environment variable that happens to have
+   * the same name as the prefix.
    */
   private static List<ConfigurationPropertySource> sources(
       ConfigurableEnvironment environment, ConfigurationPropertyName prefix) {
@@ -158,7 +170,7 @@ final class PropertiesBinder {
     return ClassUtils.isPresent("jakarta.validation.Validator", context.getClassLoader());
   }
 
-  /** A class of its own, which is loaded only if the application has Bean Validation. */
+  /** A separate class, so that it is loaded only if Bean Validation is on the class path. */
   private static final class BeanValidation {
     static Validator validator(ApplicationContext context) {
       var validator = new LocalValidatorFactoryBean();

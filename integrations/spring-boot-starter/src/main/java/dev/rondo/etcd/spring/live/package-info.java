@@ -1,6 +1,6 @@
 /**
- * Carries a changed environment to the records behind {@code Live}, to beans and to loggers. It
- * knows environments, but not etcd. Start with {@code LiveRecords}.
+ * Applies a changed environment to {@code Live} records, beans and loggers. This package works only
+ * with Spring environments, and knows nothing about etcd. Start with {@code LiveRecords}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.live;

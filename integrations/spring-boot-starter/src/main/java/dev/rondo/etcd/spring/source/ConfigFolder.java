@@ -8,16 +8,20 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The keys of a folder.
+ * The keys in one configuration folder. A folder is a key prefix such as {@code config/shop/}. Each
+ * key holds either a single property or a whole file.
  *
- * @param keys in key order
+ * @param keys sorted by key
  */
 public record ConfigFolder(FolderName name, List<KeyValue> keys) {
   public ConfigFolder {
     keys = List.copyOf(keys);
   }
 
-  /** Returns a source for each document, and then one for all single keys. Later ones win. */
+  /**
+   * Returns one property source for each document in the folder's files, followed by one source for
+   * all keys that hold a single property. Later sources override earlier ones.
+   */
   List<EtcdPropertySource> sources(ParseBudget budget, Consumer<String> warnings) {
     List<ConfigKey> all = keys.stream().map(key -> new ConfigKey(name.prefix(), key)).toList();
     List<EtcdPropertySource> sources = new ArrayList<>();

@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 import org.springframework.boot.origin.Origin;
 import org.springframework.util.StringUtils;
 
-/** A key in a folder. It is the origin that Spring shows for its properties. */
+/**
+ * An etcd key in a configuration folder. It also serves as the {@link Origin} that Spring reports
+ * for the properties that the key sets.
+ */
 record ConfigKey(String folder, KeyValue stored) implements Origin {
   private static final Pattern PROPERTY_NAME =
       Pattern.compile(
@@ -20,7 +23,7 @@ record ConfigKey(String folder, KeyValue stored) implements Origin {
   private static final String BYTE_ORDER_MARK = "\uFEFF";
   private static final int MAX_NAME_LENGTH = 1000;
 
-  /** Returns the key without its folder. */
+  /** Returns the part of the key that follows the folder prefix. */
   String name() {
     return wholeKey().substring(folder.length());
   }
@@ -29,7 +32,10 @@ record ConfigKey(String folder, KeyValue stored) implements Origin {
     return new String(stored.key().toByteArray(), UTF_8);
   }
 
-  /** Tools that show keys as a tree write such keys for its branches. */
+  /**
+   * Returns whether this key is only a placeholder for a directory. Tools that display keys as a
+   * tree write such keys.
+   */
   boolean isFolderMarker() {
     return wholeKey().endsWith("/") && stored.value().isEmpty();
   }
@@ -49,7 +55,8 @@ record ConfigKey(String folder, KeyValue stored) implements Origin {
   /** Returns the value without a byte order mark. */
   String text() {
     String text = new String(stored.value().toByteArray(), UTF_8);
-    // UTF-16 without a byte order mark is well-formed UTF-8, but for its zeros.
+    // UTF-16 text without a byte order mark can be well-formed UTF-8, so detect it by its zero
+    // bytes.
     if (!Bytes.utf8(text).equals(stored.value()) || text.contains("\0")) {
       throw refused("has a value that is not UTF-8 text");
     }

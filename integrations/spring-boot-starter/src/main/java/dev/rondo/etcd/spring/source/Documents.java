@@ -19,9 +19,12 @@ import org.springframework.core.io.ByteArrayResource;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/** Parses the keys whose value is a YAML or properties file, with Spring Boot's own loaders. */
+/** Parses keys whose value is a YAML or properties file, using Spring Boot's own loaders. */
 final class Documents {
-  /** Later files win. Among Spring's own names, that is Spring's order. */
+  /**
+   * The key names that are parsed as files. Later files override earlier ones. The {@code
+   * application.*} files have the same precedence among themselves as in Spring Boot.
+   */
   static final List<String> FILE_NAMES =
       List.of(
           "application.yaml",
@@ -44,13 +47,16 @@ final class Documents {
     return FILE_NAMES.contains(key.name());
   }
 
-  /** Returns whether the user probably expects this single key to be parsed. */
+  /**
+   * Returns whether the user probably meant this key as a file, although its name is not in {@link
+   * #FILE_NAMES}.
+   */
   static boolean looksLikeFile(ConfigKey key) {
     return OTHER_FILE_NAME.matcher(key.name()).matches()
         || (key.name().endsWith(".properties") && key.text().strip().contains("\n"));
   }
 
-  /** Returns the keys that are files. Later ones win. */
+  /** Returns the keys that are files, from the lowest precedence to the highest. */
   static List<ConfigKey> filesAmong(List<ConfigKey> keys) {
     return keys.stream()
         .filter(Documents::isFile)
@@ -87,7 +93,10 @@ final class Documents {
     return parts;
   }
 
-  /** Spring gives this name to a scalar or a list at the top level. */
+  /**
+   * Returns whether the top level of a YAML document seems to be a scalar or a list. Spring exposes
+   * such a value under the property name {@code document}.
+   */
   private static boolean isNoMapping(PropertySource<?> part) {
     return part.containsProperty("document") || part.containsProperty("document[0]");
   }
@@ -95,7 +104,7 @@ final class Documents {
   private static List<PropertySource<?>> loadProperties(ConfigKey key, ParseBudget budget) {
     try {
       PropertiesExpansion.charge(key, budget);
-      // The loader would read the bytes as ISO 8859-1.
+      // The loader reads bytes as ISO 8859-1, so escape all non-ASCII characters.
       String ascii =
           NOT_ASCII
               .matcher(key.text())

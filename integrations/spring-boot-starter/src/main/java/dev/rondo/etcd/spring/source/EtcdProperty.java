@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
-/** A property, and the key that sets it. */
+/** A property, together with the etcd key that sets it. */
 record EtcdProperty(String name, Object value, ConfigKey key) {
   private static final List<ConfigurationPropertyName> CONDITIONS = names("spring.config.activate");
   private static final List<ConfigurationPropertyName> SPRINGS_OWN =
@@ -15,17 +15,26 @@ record EtcdProperty(String name, Object value, ConfigKey key) {
     return Stream.of(prefixes).map(ConfigurationPropertyName::of).toList();
   }
 
-  /** Returns whether this says when its document applies. */
+  /**
+   * Returns whether this is a {@code spring.config.activate.*} property, which determines when its
+   * document is active.
+   */
   boolean isCondition() {
     return isBelow(CONDITIONS);
   }
 
-  /** Returns whether Spring evaluates this while it imports files. */
+  /**
+   * Returns whether this is a {@code spring.config.*} or {@code spring.profiles.*} property, which
+   * Spring evaluates while it imports files.
+   */
   boolean steersImports() {
     return isBelow(SPRINGS_OWN);
   }
 
-  /** Returns whether this decides what is imported and from where, so that etcd cannot set it. */
+  /**
+   * Returns whether this property is needed before etcd is read, because it determines what is
+   * imported and from where. Such a property cannot be set in etcd.
+   */
   boolean isReadEarlier() {
     return steersImports() || EtcdProperties.isNeededToImport(relaxed());
   }
@@ -36,7 +45,8 @@ record EtcdProperty(String name, Object value, ConfigKey key) {
   }
 
   /**
-   * Returns a name that is equal for all spellings, such as {@code maxItems} and {@code max-items}.
+   * Returns the name in a form that is equal for all spellings, such as {@code maxItems} and {@code
+   * max-items}.
    */
   private ConfigurationPropertyName relaxed() {
     return ConfigurationPropertyName.adapt(name, '.');

@@ -13,7 +13,11 @@ import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
-/** One document of a file in etcd, or all single keys of a folder. Spring merges the sources. */
+/**
+ * A property source for one document of a file in etcd, or for all single-property keys in one
+ * folder. The starter does not merge these sources itself, so that Spring's usual rules for lists
+ * and maps apply.
+ */
 public final class EtcdPropertySource extends MapPropertySource
     implements OriginLookup<String>, PropertySourceInfo {
   private static final String NAME_PREFIX = "etcd [";
@@ -43,7 +47,10 @@ public final class EtcdPropertySource extends MapPropertySource
     return Collections.unmodifiableMap(values);
   }
 
-  /** Returns whether {@code source} has keys of etcd. Other libraries may have wrapped it. */
+  /**
+   * Returns whether {@code source} holds properties from etcd. This checks the name instead of the
+   * class, because other libraries may have wrapped the source.
+   */
   public static boolean isFromEtcd(PropertySource<?> source) {
     return source.getName().startsWith(NAME_PREFIX);
   }
@@ -72,7 +79,9 @@ public final class EtcdPropertySource extends MapPropertySource
     return true;
   }
 
-  /** The inherited method shows all values if debug logging is on. */
+  /**
+   * Returns only the name. The inherited method would include all values if debug logging is on.
+   */
   @Override
   public String toString() {
     return getName();

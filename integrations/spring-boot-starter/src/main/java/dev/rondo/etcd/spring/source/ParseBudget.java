@@ -4,19 +4,32 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Limits what one revision may cost once it is parsed. Aliases, nested names and placeholders let a
- * few bytes in etcd expand to gigabytes, in all instances of an application at once.
+ * Limits how large the configuration of one revision may become when it is parsed. YAML aliases,
+ * nested names and placeholders can expand a few bytes in etcd to gigabytes, and would do so in all
+ * instances of an application at the same time.
  *
- * <p>Each method throws the refusal of the key with which the revision exceeds a limit.
+ * <p>When a limit is exceeded, the methods throw an {@code EtcdConfigurationException} that reports
+ * the key that was being parsed.
  */
 final class ParseBudget {
-  /** Allows 50,000 properties at most. Spring needs more than 1 KB for each. */
+  /**
+   * Limits the number of nodes: names, list indexes, values, lists, mappings and placeholders.
+   * Spring needs more than 1 KB of heap for each property. A property in a file takes two nodes,
+   * and more if its name has parents, so files can hold 50,000 flat properties, but fewer nested
+   * ones.
+   */
   private static final int MAX_NODES = 100_000;
 
-  /** On top of the stored size, which {@code rondo.etcd.config.max-size} limits. */
+  /**
+   * Limits the characters that expansion may add to the stored size. The stored size itself is
+   * limited by {@code rondo.etcd.config.max-size}.
+   */
   private static final int MAX_ADDED_CHARACTERS = 10_000_000;
 
-  /** Each document is a property source, and Spring searches the sources one by one. */
+  /**
+   * Limits the number of documents, because each document becomes a property source, and Spring
+   * searches the sources one by one.
+   */
   private static final int MAX_DOCUMENTS = 1_000;
 
   private static final int MAX_DEPTH = 100;
@@ -50,8 +63,9 @@ final class ParseBudget {
   }
 
   /**
-   * Counts the parents in names such as {@code a.b[0].c} as nodes, because Spring keeps an object
-   * for each of them. Parents that a name shares with the previous name count once.
+   * Counts the parents in property names as nodes, because Spring keeps an object for each parent.
+   * For example, the parents of {@code a.b.c} are {@code a} and {@code a.b}. Parents that a name
+   * shares with the previous name are not counted again.
    */
   void spendParents(List<EtcdProperty> properties) {
     String previous = "";

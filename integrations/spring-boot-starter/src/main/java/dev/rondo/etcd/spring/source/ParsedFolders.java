@@ -20,23 +20,29 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
-/** The property sources that the folders of one revision give to an application. Immutable. */
+/**
+ * The result of parsing an application's configuration folders at one revision: the property
+ * sources, and any warnings. Immutable.
+ */
 public final class ParsedFolders {
   private final List<EtcdPropertySource> sources = new ArrayList<>();
   private final long storedBytes;
   private final List<String> warnings = new ArrayList<>();
   private final Map<String, Placed> winners = new LinkedHashMap<>(); // by property name
 
-  /** The same value in another source may rank differently, and belongs to another list. */
+  /**
+   * A value and the name of its property source. Moving a value to another source counts as a
+   * change, because the value may then have a different precedence, or belong to a different list.
+   */
   private record Placed(String source, Object value) {}
 
   /**
-   * Parses the keys.
+   * Parses the keys in {@code folders}.
    *
-   * @param folders later ones override earlier ones
-   * @param others the environment's sources that do not come from etcd
-   * @param isActive says whether a document with conditions applies
-   * @throws EtcdConfigurationException if a key cannot be used
+   * @param folders later folders override earlier ones
+   * @param others the environment's property sources that do not come from etcd
+   * @param isActive decides whether a document with activation conditions applies
+   * @throws EtcdConfigurationException if a key is invalid
    */
   public ParsedFolders(
       List<ConfigFolder> folders,
@@ -65,7 +71,9 @@ public final class ParsedFolders {
       ParseBudget budget) {
     List<EtcdProperty> steering =
         source.properties().stream().filter(EtcdProperty::steersImports).toList();
-    // Spring Boot resolves these placeholders while it decides, and lets the other sources win.
+    // Spring Boot resolves the placeholders in these properties while it decides whether the
+    // document is active, so check their expansion first. At that point, the other sources take
+    // precedence over the document.
     List<PropertySource<?>> inOrder = Stream.concat(others.stream(), Stream.of(source)).toList();
     steering.forEach(new PlaceholderExpansion(inOrder, budget)::check);
     try {
@@ -75,7 +83,7 @@ public final class ParsedFolders {
           "%s sets %s, which Spring Boot has replaced with %s"
               .formatted(
                   e.getProperty().getOrigin(), e.getProperty().getName(), e.getReplacement()));
-    } catch (RuntimeException e) { // its message quotes the value
+    } catch (RuntimeException e) { // omit the message, which quotes the value
       throw new EtcdConfigurationException(
           "Spring Boot cannot evaluate "
               + steering.stream().map(EtcdProperty::toString).collect(joining(" or "))
@@ -95,24 +103,36 @@ public final class ParsedFolders {
     return source.without(EtcdProperty::isReadEarlier);
   }
 
-  /** Returns the sources. Earlier ones win, as in an environment. */
+  /**
+   * Returns the property sources. Earlier sources override later ones, as in a Spring {@code
+   * Environment}.
+   */
   public List<EtcdPropertySource> sources() {
     return List.copyOf(sources);
   }
 
-  /** Returns a sentence for each key or property that does not do what its writer expects. */
+  /**
+   * Returns a warning for each key or property that probably does not have the effect that its
+   * author intended.
+   */
   public List<String> warnings() {
     return List.copyOf(warnings);
   }
 
-  /** Returns the key whose value {@code name} has in etcd; empty if there is none. */
+  /**
+   * Returns the etcd key with the highest precedence that sets the property {@code name}, or empty
+   * if no key sets it.
+   */
   public Optional<Origin> originOf(String name) {
     return sources.stream()
         .flatMap(source -> Stream.ofNullable(source.getOrigin(name)))
         .findFirst();
   }
 
-  /** Returns the names of the properties that were added, changed, moved or removed. */
+  /**
+   * Returns the names of the properties that were added, changed, removed, or moved to another
+   * property source.
+   */
   public Set<String> changesSince(ParsedFolders before) {
     Set<String> names = new TreeSet<>(winners.keySet());
     names.addAll(before.winners.keySet());
@@ -121,9 +141,10 @@ public final class ParsedFolders {
   }
 
   /**
-   * Refuses a value whose placeholders can never be resolved, or expand too far.
+   * Throws an {@link EtcdConfigurationException} if the placeholders in a value are circular, or
+   * expand beyond the limits in {@link ParseBudget}.
    *
-   * @param environment has these sources
+   * @param environment an environment that already contains {@link #sources()}
    */
   public void checkPlaceholders(ConfigurableEnvironment environment) {
     var placeholders =
@@ -131,7 +152,7 @@ public final class ParsedFolders {
     Set<String> names = new HashSet<>();
     for (EtcdPropertySource source : sources) {
       for (EtcdProperty property : source.properties()) {
-        if (names.add(property.name())) { // the first source wins
+        if (names.add(property.name())) { // skip values that an earlier source overrides
           placeholders.check(property);
         }
       }

@@ -7,8 +7,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * Resolves placeholders within a budget. Placeholders that refer to each other multiply as the
- * aliases of YAML do, and Spring resolves them without a limit.
+ * Checks that {@code ${…}} placeholders can be resolved within a {@link ParseBudget}. Like YAML
+ * aliases, placeholders that refer to each other can grow exponentially, and Spring resolves them
+ * without any limit.
  */
 final class PlaceholderExpansion {
   private static final String PREFIX = "${";
@@ -17,19 +18,23 @@ final class PlaceholderExpansion {
 
   private final Iterable<? extends PropertySource<?>> sources;
   private final ParseBudget budget;
-  private final Map<String, Optional<String>> values = new HashMap<>(); // saves slow searches
+  private final Map<String, Optional<String>> values = new HashMap<>(); // caches slow lookups
 
   /**
    * Creates a check.
    *
-   * @param sources have the values that placeholders refer to; earlier sources win
+   * @param sources the property sources in which placeholders are looked up; earlier sources
+   *     override later ones
    */
   PlaceholderExpansion(Iterable<? extends PropertySource<?>> sources, ParseBudget budget) {
     this.sources = sources;
     this.budget = budget;
   }
 
-  /** Refuses a property whose placeholders lead to themselves, or exhaust the budget. */
+  /**
+   * Throws an {@code EtcdConfigurationException} if the property's placeholders are circular, or
+   * exhaust the budget.
+   */
   void check(EtcdProperty property) {
     ConfigKey key = property.key();
     String value = property.value().toString();
@@ -60,8 +65,9 @@ final class PlaceholderExpansion {
   }
 
   /**
-   * Charges a text before Spring parses it. Each placeholder is a node. The parser copies a nested
-   * placeholder once for each level, so its characters count that often.
+   * Counts {@code text} against the budget before Spring parses it. Each placeholder counts as one
+   * node. Spring's parser copies a nested placeholder once per nesting level, so each character is
+   * counted once per level too.
    */
   private String charge(ConfigKey key, String text) {
     long placeholders = 0;

@@ -7,15 +7,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes what a properties file expands to, without keeping its entries. Spring Boot turns {@code
- * name[]=a,b,c} into one property for each element, and repeats the name in each.
+ * Computes the expanded size of a properties file, without keeping its entries in memory. A file
+ * can expand because Spring Boot turns {@code name[]=a,b,c} into one property per element, and each
+ * of those properties repeats the name.
  */
 final class PropertiesExpansion {
   private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("(?m)^[#!]---[ \\t\\f]*+$");
 
   private PropertiesExpansion() {}
 
-  /** Charges the file to the budget, and stops as soon as that is exhausted. */
+  /** Counts the file against the budget, and throws as soon as the budget is exhausted. */
   static void charge(ConfigKey key, ParseBudget budget) throws IOException {
     String text = key.text();
     budget.spendDocument(key);

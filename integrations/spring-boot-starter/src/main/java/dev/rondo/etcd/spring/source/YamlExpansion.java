@@ -15,20 +15,25 @@ import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 
 /**
- * Computes what a YAML file expands to, without expanding it. Spring's loader is meant for trusted
- * files: it copies the target of each alias, and repeats the whole path in each property name.
+ * Computes the expanded size of a YAML file, without expanding it. Spring's loader is designed for
+ * trusted files: it copies the target of each alias, and repeats the whole path in each property
+ * name.
  *
- * <p>This class reads the parser's events, and remembers only the size of each anchored node. A
- * merge key needs no rule of its own, because its value is an alias or a mapping like any other.
+ * <p>This class reads the parser's events, and remembers only the size of each node that has an
+ * anchor. A merge key needs no special handling, because its value is an ordinary alias or mapping.
  */
 final class YamlExpansion {
-  /** What a list element adds to a property name, such as {@code [10]}. */
+  /**
+   * The estimated number of characters that a list index, such as {@code [10]}, adds to a property
+   * name.
+   */
   private static final int INDEX_LENGTH = 4;
 
   /**
-   * The size of a node with all its descendants.
+   * The size of a node, including all of its descendants.
    *
-   * @param characters of the scalars, and of the property names from this node down
+   * @param characters the total length of the scalars, and of the parts of the property names from
+   *     this node down
    */
   private record Size(long nodes, long characters) {
     Size under(long pathLength) {
@@ -43,7 +48,7 @@ final class YamlExpansion {
   private final ConfigKey key;
   private final ParseBudget budget;
   private final Iterator<Event> events;
-  private final Map<String, Size> anchors = new HashMap<>(); // of the nodes that have ended
+  private final Map<String, Size> anchors = new HashMap<>(); // only fully parsed nodes
 
   private YamlExpansion(ConfigKey key, ParseBudget budget) {
     var options = new LoaderOptions();
@@ -53,7 +58,7 @@ final class YamlExpansion {
     this.events = new Yaml(options).parse(new StringReader(key.text())).iterator();
   }
 
-  /** Charges the file to the budget, and stops as soon as that is exhausted. */
+  /** Counts the file against the budget, and throws as soon as the budget is exhausted. */
   static void charge(ConfigKey key, ParseBudget budget) {
     new YamlExpansion(key, budget).readDocuments();
   }
@@ -80,7 +85,7 @@ final class YamlExpansion {
       }
       return spend(target, pathLength);
     }
-    anchors.remove(anchor); // from here on, the name refers to this node
+    anchors.remove(anchor); // if the anchor is reused, it refers to this node from here on
     Size size =
         event instanceof ScalarEvent scalar
             ? spend(new Size(1, scalar.getValue().length()), pathLength)
@@ -96,12 +101,12 @@ final class YamlExpansion {
     for (Event next = events.next(); !(next instanceof CollectionEndEvent); next = events.next()) {
       long partLength = INDEX_LENGTH;
       if (isMapping) {
-        Size name = read(next, 0, depth + 1); // may be an alias or a collection too
+        Size name = read(next, 0, depth + 1); // a key can also be an alias or a collection
         size = size.plus(name);
         partLength = name.characters() + name.nodes();
         next = events.next();
       } else {
-        size = size.plus(spend(new Size(1, 0), 0)); // the index takes the place of a key
+        size = size.plus(spend(new Size(1, 0), 0)); // an index counts as a node, like a key
       }
       size = size.plus(read(next, pathLength + partLength, depth + 1).under(partLength));
     }

@@ -1,7 +1,7 @@
 /**
- * Turns the keys of one revision into property sources, without any call to etcd. Start with {@code
- * ParsedFolders}. The classes named {@code Expansion} measure a value before Spring parses it, and
- * {@code ParseBudget} has the limits.
+ * Turns the etcd keys of one revision into Spring property sources. This package makes no calls to
+ * etcd. Start with {@code ParsedFolders}. The {@code *Expansion} classes compute the expanded size
+ * of a value before Spring parses it, and {@code ParseBudget} enforces the limits on that size.
  */
 @NullMarked
 package dev.rondo.etcd.spring.source;
