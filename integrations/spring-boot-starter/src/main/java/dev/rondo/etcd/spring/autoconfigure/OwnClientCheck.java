@@ -99,7 +99,7 @@ final class OwnClientCheck
     EtcdImport imported = context.getBeanProvider(EtcdImport.class).getIfAvailable();
     String features = StarterFeature.expectedBy(context);
     if (imported != null) {
-      ifOfTwoClusters(
+      ifDifferentClusters(
           own,
           imported.clientFor(context),
           () ->
@@ -127,7 +127,7 @@ final class OwnClientCheck
    * common. It compares members because one cluster may have many addresses, and two clusters may
    * have the same cluster ID.
    */
-  private static void ifOfTwoClusters(Etcd one, Etcd other, Runnable action) {
+  private static void ifDifferentClusters(Etcd one, Etcd other, Runnable action) {
     if (Collections.disjoint(addresses(one), addresses(other))) {
       var unused =
           members(one)

@@ -27,7 +27,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
  */
 public final class ConfigFollower implements ApplicationListener<ApplicationContextEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
 
   private final ApplicationContext context;
   private final EtcdImport imported;
@@ -100,7 +100,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
           refresh.exclusively(this::applyNewest);
         }
         if (imported.status().state() == State.UNREADABLE) {
-          Thread.sleep(RETRY_PAUSE.toMillis());
+          Thread.sleep(RETRY_BACKOFF.toMillis());
         }
       } catch (InterruptedException e) {
         LOG.debug("Interrupted while waiting for etcd", e); // by stop(), or by a listener

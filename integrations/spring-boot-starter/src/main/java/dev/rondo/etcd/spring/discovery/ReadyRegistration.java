@@ -68,7 +68,7 @@ final class ReadyRegistration implements SmartLifecycle {
 
   @EventListener
   synchronized void onReadiness(AvailabilityChangeEvent<ReadinessState> event) {
-    if (!isOfAChild(event)) {
+    if (!isFromChildContext(event)) {
       isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
       follow();
     }
@@ -101,7 +101,7 @@ final class ReadyRegistration implements SmartLifecycle {
    * Returns whether the event comes from a child context. The contexts of load balancers and of the
    * management server forward their events to the parent.
    */
-  private boolean isOfAChild(ApplicationEvent event) {
+  private boolean isFromChildContext(ApplicationEvent event) {
     return event.getSource() instanceof ApplicationContext source && !source.equals(context);
   }
 
@@ -153,7 +153,7 @@ final class ReadyRegistration implements SmartLifecycle {
   @EventListener
   @Order(Ordered.HIGHEST_PRECEDENCE)
   void onClose(ContextClosedEvent event) {
-    if (!isOfAChild(event)) {
+    if (!isFromChildContext(event)) {
       stop();
     }
   }

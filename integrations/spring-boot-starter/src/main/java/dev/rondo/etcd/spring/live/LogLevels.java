@@ -39,19 +39,19 @@ public final class LogLevels {
 
   private final Environment environment;
   private final @Nullable LoggingSystem system;
-  private final @Nullable LoggerGroups groupsOfStart;
+  private final @Nullable LoggerGroups startupGroups;
   private final Set<String> declaredGroups;
 
   /**
    * The level that each logger had before a change added a property for it. That level is restored
    * when the property is removed.
    */
-  private final Map<String, @Nullable LogLevel> covered = new HashMap<>();
+  private final Map<String, @Nullable LogLevel> previousLevels = new HashMap<>();
 
   public LogLevels(ApplicationContext context) {
     this.environment = context.getEnvironment();
     this.system = context.getBeanProvider(LoggingSystem.class).getIfUnique();
-    this.groupsOfStart = context.getBeanProvider(LoggerGroups.class).getIfUnique();
+    this.startupGroups = context.getBeanProvider(LoggerGroups.class).getIfUnique();
     this.declaredGroups = groupsIn(environment).keySet();
   }
 
@@ -75,15 +75,18 @@ public final class LogLevels {
       LoggingSystem logging, Map<String, LogLevel> before, Map<String, LogLevel> after) {
     for (String logger : before.keySet()) {
       if (!after.containsKey(logger)) {
-        LogLevel uncovered = covered.remove(logger);
-        set(logging, logger, uncovered == null && logger.equals(ROOT) ? LogLevel.INFO : uncovered);
+        LogLevel previousLevel = previousLevels.remove(logger);
+        set(
+            logging,
+            logger,
+            previousLevel == null && logger.equals(ROOT) ? LogLevel.INFO : previousLevel);
       }
     }
     after.forEach(
         (logger, level) -> {
           if (!before.containsKey(logger)) {
             LoggerConfiguration old = logging.getLoggerConfiguration(logger);
-            covered.put(logger, old == null ? null : old.getConfiguredLevel());
+            previousLevels.put(logger, old == null ? null : old.getConfiguredLevel());
           }
           if (level != before.get(logger)) {
             set(logging, logger, level);
@@ -116,7 +119,7 @@ public final class LogLevels {
 
   private List<String> loggersOf(String name, Map<String, List<String>> groups) {
     LoggerGroup builtIn =
-        groupsOfStart == null || declaredGroups.contains(name) ? null : groupsOfStart.get(name);
+        startupGroups == null || declaredGroups.contains(name) ? null : startupGroups.get(name);
     List<String> members =
         groups.getOrDefault(name, builtIn == null ? List.of() : builtIn.getMembers());
     return members.isEmpty() ? List.of(name) : members;

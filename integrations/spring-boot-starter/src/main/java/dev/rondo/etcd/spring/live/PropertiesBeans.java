@@ -49,7 +49,7 @@ public final class PropertiesBeans {
     if (changed.isEmpty()) {
       return List.of();
     }
-    List<ConfigurationPropertyName> names = withOtherPlaceholderValue(next);
+    List<ConfigurationPropertyName> names = changedThroughPlaceholders(next);
     changed.forEach(name -> names.add(ConfigurationPropertyName.adapt(name, '.')));
     return Stream.of(factory.getBeanDefinitionNames())
         .filter(bean -> annotationOf(bean).filter(each -> concerns(names, bean, each)).isPresent())
@@ -74,17 +74,19 @@ public final class PropertiesBeans {
     return members.stream().anyMatch(member -> member.isAnnotationPresent(Value.class));
   }
 
-  private List<ConfigurationPropertyName> withOtherPlaceholderValue(ConfigurableEnvironment next) {
+  private List<ConfigurationPropertyName> changedThroughPlaceholders(ConfigurableEnvironment next) {
     List<ConfigurationPropertyName> names = new ArrayList<>();
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(next)) {
       if (source instanceof IterableConfigurationPropertySource iterable) {
-        iterable.stream().filter(name -> resolvesOtherwise(source, name, next)).forEach(names::add);
+        iterable.stream()
+            .filter(name -> resolvesDifferently(source, name, next))
+            .forEach(names::add);
       }
     }
     return names;
   }
 
-  private boolean resolvesOtherwise(
+  private boolean resolvesDifferently(
       ConfigurationPropertySource source, ConfigurationPropertyName name, Environment next) {
     try {
       ConfigurationProperty property = source.getConfigurationProperty(name);
@@ -107,7 +109,7 @@ public final class PropertiesBeans {
    */
   public void check(List<String> beans, ConfigurableEnvironment next) {
     for (String bean : beans) {
-      if (canBeMadeAnew(bean)) {
+      if (isSafeToInstantiate(bean)) {
         Optional<EtcdConfigurationException> failure = tryToBind(bean, next);
         // If binding also fails with the current values, the change is not to blame. The bean may
         // be valid only with values that its factory method sets.
@@ -133,7 +135,7 @@ public final class PropertiesBeans {
    * or a sole constructor without parameters. Other constructors take other beans, and may have
    * side effects on them.
    */
-  private boolean canBeMadeAnew(String bean) {
+  private boolean isSafeToInstantiate(String bean) {
     Constructor<?>[] constructors = typeOf(bean).getDeclaredConstructors();
     return (constructors.length == 1 && constructors[0].getParameterCount() == 0)
         || factory.getBeanDefinition(bean).getAttribute(BindMethod.class.getName())

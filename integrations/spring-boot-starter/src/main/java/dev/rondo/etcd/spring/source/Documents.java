@@ -86,7 +86,7 @@ final class Documents {
     } catch (IOException | RuntimeException | StackOverflowError e) {
       throw key.refused("is not valid YAML");
     }
-    if (parts.stream().anyMatch(Documents::isNoMapping)
+    if (parts.stream().anyMatch(Documents::isScalarOrList)
         && !DOCUMENT_AS_KEY.matcher(key.text()).find()) {
       throw key.refused("is not a YAML mapping; a properties file belongs in data.properties");
     }
@@ -97,7 +97,7 @@ final class Documents {
    * Returns whether the top level of a YAML document seems to be a scalar or a list. Spring exposes
    * such a value under the property name {@code document}.
    */
-  private static boolean isNoMapping(PropertySource<?> part) {
+  private static boolean isScalarOrList(PropertySource<?> part) {
     return part.containsProperty("document") || part.containsProperty("document[0]");
   }
 

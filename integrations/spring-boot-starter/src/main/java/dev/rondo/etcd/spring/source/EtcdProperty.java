@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 /** A property, together with the etcd key that sets it. */
 record EtcdProperty(String name, Object value, ConfigKey key) {
   private static final List<ConfigurationPropertyName> CONDITIONS = names("spring.config.activate");
-  private static final List<ConfigurationPropertyName> SPRINGS_OWN =
+  private static final List<ConfigurationPropertyName> IMPORT_CONTROL_PREFIXES =
       names("spring.config", "spring.profiles");
 
   private static List<ConfigurationPropertyName> names(String... prefixes) {
@@ -27,16 +27,16 @@ record EtcdProperty(String name, Object value, ConfigKey key) {
    * Returns whether this is a {@code spring.config.*} or {@code spring.profiles.*} property, which
    * Spring evaluates while it imports files.
    */
-  boolean steersImports() {
-    return isBelow(SPRINGS_OWN);
+  boolean controlsImports() {
+    return isBelow(IMPORT_CONTROL_PREFIXES);
   }
 
   /**
    * Returns whether this property is needed before etcd is read, because it determines what is
    * imported and from where. Such a property cannot be set in etcd.
    */
-  boolean isReadEarlier() {
-    return steersImports() || EtcdProperties.isNeededToImport(relaxed());
+  boolean isReadBeforeImport() {
+    return controlsImports() || EtcdProperties.isNeededToImport(relaxed());
   }
 
   private boolean isBelow(List<ConfigurationPropertyName> prefixes) {

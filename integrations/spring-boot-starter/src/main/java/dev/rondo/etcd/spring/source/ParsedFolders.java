@@ -53,7 +53,7 @@ public final class ParsedFolders {
     for (ConfigFolder folder : folders) {
       for (EtcdPropertySource source : folder.sources(budget, warnings::add)) {
         if (applies(source, others, isActive, budget)) {
-          sources.add(0, withoutWhatIsReadEarlier(source));
+          sources.add(0, withoutPropertiesReadBeforeImport(source));
         }
       }
     }
@@ -70,7 +70,7 @@ public final class ParsedFolders {
       Predicate<PropertySource<?>> isActive,
       ParseBudget budget) {
     List<EtcdProperty> steering =
-        source.properties().stream().filter(EtcdProperty::steersImports).toList();
+        source.properties().stream().filter(EtcdProperty::controlsImports).toList();
     // Spring Boot resolves the placeholders in these properties while it decides whether the
     // document is active, so check their expansion first. At that point, the other sources take
     // precedence over the document.
@@ -91,16 +91,16 @@ public final class ParsedFolders {
     }
   }
 
-  private EtcdPropertySource withoutWhatIsReadEarlier(EtcdPropertySource source) {
+  private EtcdPropertySource withoutPropertiesReadBeforeImport(EtcdPropertySource source) {
     for (EtcdProperty property : source.properties()) {
-      if (property.isReadEarlier() && !property.isCondition()) {
+      if (property.isReadBeforeImport() && !property.isCondition()) {
         warnings.add(
             property
                 + " is ignored: this property is read before the import from etcd. Set it in a"
                 + " file, an environment variable or a command-line argument instead");
       }
     }
-    return source.without(EtcdProperty::isReadEarlier);
+    return source.without(EtcdProperty::isReadBeforeImport);
   }
 
   /**
