@@ -187,7 +187,7 @@ class AutoRegistrationTest {
 
     Thread closing = new Thread(shop::close);
     closing.start();
-    await().until(() -> output.toString().contains("serving for another 60000 ms"));
+    await().until(() -> output.toString().contains("serving for another 60 s"));
 
     assertThat(entries()).isEmpty();
     new Socket(address.host(), address.port()).close();

@@ -47,10 +47,10 @@ class BadRevisionTest {
             "data",
             Bytes.utf8("spring.config.activate.on-cloud-platform: x" + SECRET),
             "cannot evaluate spring.config.activate.on-cloud-platform"),
-        arguments("text", Bytes.utf8(SECRET).append(Bytes.of((byte) 0xe9)), "not text in UTF-8"),
-        arguments("data", Bytes.utf8("a: b\nc: " + SECRET + ": d"), "not valid YAML in line 2"),
-        arguments("loop", Bytes.utf8(SECRET + "${loop}"), "leads to itself"),
-        arguments("loop", Bytes.utf8(SECRET + "${in-file}"), "leads to itself"));
+        arguments("text", Bytes.utf8(SECRET).append(Bytes.of((byte) 0xe9)), "not UTF-8 text"),
+        arguments("data", Bytes.utf8("a: b\nc: " + SECRET + ": d"), "not valid YAML at line 2"),
+        arguments("loop", Bytes.utf8(SECRET + "${loop}"), "circular placeholder reference"),
+        arguments("loop", Bytes.utf8(SECRET + "${in-file}"), "circular placeholder reference"));
   }
 
   @ParameterizedTest(name = "{0} {2}")

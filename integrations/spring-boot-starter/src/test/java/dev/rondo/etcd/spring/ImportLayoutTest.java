@@ -89,7 +89,7 @@ class ImportLayoutTest {
           .isEqualTo("- company team shop");
     }
     assertThat(Shop.failureOf(store.shop("rondo.etcd.config.shared-folders=/config/company/")))
-        .contains("shared-folders takes names");
+        .contains("shared-folders must list folder names");
   }
 
   @Test

@@ -131,13 +131,13 @@ class EtcdPropertiesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "endpoints=a.invalid discovery.domain=b.invalid, endpoints contradicts rondo.etcd.discovery.domain",
-    "endpoints=http://a.invalid ssl.bundle=b, ssl.bundle contradicts rondo.etcd.endpoints",
+    "endpoints=a.invalid discovery.domain=b.invalid, endpoints cannot be combined with rondo.etcd.discovery.domain",
+    "endpoints=http://a.invalid ssl.bundle=b, ssl.bundle cannot be combined with rondo.etcd.endpoints",
     "endpoints=ftp://me:secret@a.invalid, endpoints:",
     "discovery.service-name=a, discovery.service-name needs",
     "discovery.record-name=a..b, discovery:",
-    "username=a password=secret token=secret, username contradicts rondo.etcd.token",
-    "username=a password=secret password-file=b, password contradicts rondo.etcd.password-file",
+    "username=a password=secret token=secret, username cannot be combined with rondo.etcd.token",
+    "username=a password=secret password-file=b, password cannot be combined with rondo.etcd.password-file",
     "username=a, username needs rondo.etcd.password or",
     "username=a password=, username needs rondo.etcd.password or",
     "username= password=secret, password needs rondo.etcd.username",
@@ -146,7 +146,7 @@ class EtcdPropertiesTest {
     "token=secreté, token:",
     "config.poll-interval=1ms, config.poll-interval must",
     "token-file=missing, token-file:",
-    "ssl.bundle=missing, ssl.bundle names no bundle",
+    "ssl.bundle=missing, ssl.bundle refers to an unknown SSL bundle",
     "ssl.server-name=a:1, ssl:",
     "http-proxy=ftp://me:secret@a.invalid, http-proxy:",
     "dns-servers=1:2:3, dns-servers:",

@@ -123,8 +123,7 @@ class ParsedFoldersTest {
 
   @Test
   void refusesUtf16() {
-    assertThatThrownBy(() -> parse(folder("a", "x\0y\0")))
-        .hasMessageContaining("not text in UTF-8");
+    assertThatThrownBy(() -> parse(folder("a", "x\0y\0"))).hasMessageContaining("not UTF-8 text");
   }
 
   @Test
