@@ -55,7 +55,7 @@ class ListingsTest {
   }
 
   @Test
-  void theTimeOfALeaseRunsOutInAnOutage() {
+  void theRemainingTtlOfALeaseRunsDownToZeroInAnOutage() {
     leases.keep(TTL);
     Duration before = lease().remaining();
 
@@ -105,7 +105,7 @@ class ListingsTest {
   }
 
   @Test
-  void whatIsNotConsumedIsLag() {
+  void unconsumedEventsCountAsWatchLag() {
     WatchIterator changes = kv.watchIterator(RANGE);
     var unused = kv.async().put("secret/a", "12");
     cluster.runUntil("it has arrived", () -> watch().bufferedEvents() == 1);
@@ -120,7 +120,7 @@ class ListingsTest {
   }
 
   @Test
-  void aWatchIsInactiveFromItsPauseThroughADisconnect() {
+  void theLagOfAPausedWatchKeepsGrowingThroughADisconnect() {
     WatchIterator changes = kv.watchIterator(RANGE, options -> options.bufferEvents(1));
     put("a");
     var unused = kv.async().put("secret/b", "12");
@@ -159,7 +159,7 @@ class ListingsTest {
   }
 
   @Test
-  void namespacesAndLocksAreListedWithoutKeysInTheText() {
+  void listsNamespacedCachesAndLockWatchesWithoutKeysInToString() {
     kv.namespace("app/").cache(RANGE);
     etcd.coordination().lock("secret").acquire(TTL);
     var unused = etcd.coordination().lock("secret").acquireAsync(TTL);
@@ -174,7 +174,7 @@ class ListingsTest {
   }
 
   @Test
-  void whatHasEndedIsNeitherListedNorRetained() {
+  void closedOrFailedWatchesCachesAndLeasesAreNeitherListedNorRetained() {
     List<WeakReference<Object>> ended = new ArrayList<>();
     kv.watch(tracked(KeyRange.key("closed"), ended), batch -> {}).close();
     tracked(kv.cache(RANGE), ended).close();

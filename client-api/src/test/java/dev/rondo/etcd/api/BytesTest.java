@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class BytesTest {
   @Property
-  void isOrderedByteByByteUnsignedTheShorterOneFirst(@ForAll byte[] one, @ForAll byte[] other) {
+  void sortsLexicographicallyByUnsignedBytes(@ForAll byte[] one, @ForAll byte[] other) {
     int order = Bytes.of(one).compareTo(Bytes.of(other));
 
     assertThat(Integer.signum(order)).isEqualTo(Integer.signum(expectedOrder(one, other)));
@@ -30,7 +30,7 @@ class BytesTest {
   }
 
   @Property
-  void isEqualToTheSameBytesAlone(@ForAll byte[] one, @ForAll byte[] other) {
+  void equalsComparesTheContent(@ForAll byte[] one, @ForAll byte[] other) {
     Bytes bytes = Bytes.of(one);
 
     assertThat(bytes).isEqualTo(Bytes.of(one.clone())).hasSameHashCodeAs(Bytes.of(one.clone()));
@@ -38,7 +38,7 @@ class BytesTest {
   }
 
   @Property
-  void givesBackWhatWasPutIn(@ForAll byte[] content) {
+  void roundTripsArraysAndBuffers(@ForAll byte[] content) {
     Bytes bytes = Bytes.of(content);
 
     assertThat(bytes.toByteArray()).isEqualTo(content);
@@ -50,7 +50,7 @@ class BytesTest {
   }
 
   @Property
-  void givesBackText(@ForAll String text) {
+  void roundTripsUtf8Text(@ForAll String text) {
     String wellFormed = new String(text.getBytes(UTF_8), UTF_8);
 
     assertThat(Bytes.utf8(wellFormed).utf8()).isEqualTo(wellFormed);
@@ -58,7 +58,7 @@ class BytesTest {
   }
 
   @Property
-  void isMadeOfItsParts(@ForAll byte[] head, @ForAll byte[] tail) {
+  void appendIsConsistentWithStartsWithAndFrom(@ForAll byte[] head, @ForAll byte[] tail) {
     Bytes joined = Bytes.of(head).append(Bytes.of(tail));
 
     assertThat(joined.startsWith(Bytes.of(head))).isTrue();
@@ -67,7 +67,7 @@ class BytesTest {
   }
 
   @Test
-  void doesNotChangeWithWhatItWasMadeFromOrWhatItGaveOut() {
+  void cannotBeModifiedThroughItsSourceOrAReturnedArrayOrBuffer() {
     byte[] source = {1, 2, 3};
     Bytes ofArray = Bytes.of(source);
     Bytes ofBuffer = Bytes.of(ByteBuffer.wrap(source));
@@ -81,7 +81,7 @@ class BytesTest {
   }
 
   @Test
-  void takesWhatRemainsInABufferAndLeavesItsPosition() {
+  void copiesTheRemainingBytesOfABufferWithoutMovingItsPosition() {
     ByteBuffer buffer = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}).position(1).limit(3);
 
     Bytes bytes = Bytes.of(buffer);
@@ -91,7 +91,7 @@ class BytesTest {
   }
 
   @Test
-  void tellsItsSizeAndNeverWhatIsInside() {
+  void toStringShowsTheSizeAndHidesTheContent() {
     Bytes secret = Bytes.utf8("hunter2");
 
     assertThat(secret)
@@ -99,7 +99,7 @@ class BytesTest {
   }
 
   @Test
-  void isOneAndTheSameWhenEmpty() {
+  void allEmptyValuesAreTheSameInstance() {
     assertThat(Bytes.of()).isSameAs(Bytes.EMPTY);
     assertThat(Bytes.utf8("")).isSameAs(Bytes.EMPTY);
     assertThat(Bytes.of(ByteBuffer.allocate(0))).isSameAs(Bytes.EMPTY);
@@ -108,7 +108,7 @@ class BytesTest {
   }
 
   @Test
-  void refusesPlacesThatAreNotThere() {
+  void rejectsAnIndexOutOfBounds() {
     Bytes bytes = Bytes.utf8("abc");
 
     assertThat(bytes.at(2)).isEqualTo((byte) 'c');
@@ -126,7 +126,7 @@ class BytesTest {
   }
 
   @Test
-  void isPassedInsideWithoutACopy() {
+  void internalAccessWrapsAndUnwrapsAnArrayWithoutCopying() {
     byte[] array = {1, 2};
 
     BytesAccess<Bytes> access = BytesAccess.of(Bytes.EMPTY);

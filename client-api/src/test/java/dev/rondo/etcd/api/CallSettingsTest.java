@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CallSettingsTest {
   @Test
-  void takesTenSecondsAndRepeatsNoWriteByDefault() {
+  void defaultsToATenSecondTimeoutAndNonIdempotentWrites() {
     assertThat(CallSettings.DEFAULT)
         .hasToString("CallSettings[timeout=10 s, idempotent=false, waitForReady=true]");
     assertThat(CallSettings.builder().build().timeout()).isEqualTo(Duration.ofSeconds(10));
   }
 
   @Test
-  void changesWhatIsSaidAndKeepsTheRest() {
+  void withReturnsACopyThatKeepsTheOtherSettings() {
     CallSettings repeating = CallSettings.DEFAULT.with(call -> call.idempotent(true));
 
     CallSettings patient = repeating.with(call -> call.timeout(Duration.ofMinutes(1)));
@@ -40,12 +40,12 @@ class CallSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PT0.001S", "PT8760H"})
-  void takesATimeoutAtTheBounds(Duration timeout) {
+  void acceptsTheMinimumAndMaximumTimeout(Duration timeout) {
     assertThat(CallSettings.builder().timeout(timeout).build().timeout()).isEqualTo(timeout);
   }
 
   @Test
-  void goesBackToTheExecutorOfTheConnection() {
+  void aNullExecutorClearsTheCustomExecutor() {
     CallSettings own = CallSettings.builder().executor(Runnable::run).build();
 
     assertThat(own.with(call -> call.executor(null)).executor()).isEmpty();

@@ -44,7 +44,7 @@ class CodeTest {
 
   @ParameterizedTest
   @MethodSource("etcdErrors")
-  void knowsEachOfEtcdsErrorsByItsTextWhateverTheVersion(ExpectedError error) {
+  void recognizesEachEtcdErrorByItsTextInOldAndNewVersions(ExpectedError error) {
     Code code = Code.of(error.newCode(), error.text());
 
     assertThat(code.text()).isEqualTo(error.text());
@@ -58,14 +58,14 @@ class CodeTest {
 
   @ParameterizedTest
   @MethodSource("etcdErrors")
-  void passesOverWhatGoPutsBeforeTheText(ExpectedError error) {
+  void ignoresTheRpcErrorPrefixThatGoAdds(ExpectedError error) {
     String text = "rpc error: code = Whatever desc = " + error.text();
 
     assertThat(Code.of(2, text)).isSameAs(Code.of(error.newCode(), error.text()));
   }
 
   @Test
-  void hasACodeOfItsOwnForEachError() throws IOException {
+  void hasADistinctCodeForEachEtcdError() throws IOException {
     assertThat(etcdErrors().map(error -> Code.of(error.newCode(), error.text())))
         .hasSize(63)
         .doesNotHaveDuplicates();
@@ -87,7 +87,7 @@ class CodeTest {
     "2, mvcc: watcher range is empty, EMPTY_WATCH_RANGE",
     "2, mvcc: duplicate watch ID provided on the WatchStream, DUPLICATE_WATCH_ID"
   })
-  void knowsWhatEtcdLetsThroughUntranslated(int grpcCode, String text, Code code) {
+  void recognizesInternalErrorsThatEtcdReturnsUntranslated(int grpcCode, String text, Code code) {
     assertThat(Code.of(grpcCode, text)).isSameAs(code);
   }
 
@@ -113,7 +113,7 @@ class CodeTest {
     "-1, UNKNOWN",
     "17, UNKNOWN"
   })
-  void keepsTheGrpcCodeOfATextThatNobodyKnows(int grpcCode, Code code) {
+  void fallsBackToTheGrpcCodeForAnUnknownText(int grpcCode, Code code) {
     assertThat(Code.of(grpcCode, "etcdserver: something new")).isSameAs(code);
     assertThat(Code.of(grpcCode, "")).isSameAs(code);
     assertThat(Code.of(grpcCode, null)).isSameAs(code);
@@ -121,7 +121,7 @@ class CodeTest {
   }
 
   @Test
-  void neverCallsAWriteRefusedForGoodWorthRepeating() {
+  void distinguishesTransientFromPermanentErrors() {
     assertThat(Code.NO_LEADER.isTransient()).isTrue();
     assertThat(Code.NOT_SUPPORTED_FOR_LEARNER.isTransient()).isTrue();
     assertThat(Code.PERMISSION_DENIED.isTransient()).isFalse();
@@ -140,7 +140,7 @@ class CodeTest {
     "NO_SPACE, NEEDS_OPERATOR",
     "CLOSED, CANCELLED"
   })
-  void saysWhatACallerCanDo(Code code, Code.Category category) {
+  void mapsCodesToCategories(Code code, Code.Category category) {
     assertThat(code.category()).isSameAs(category);
   }
 }

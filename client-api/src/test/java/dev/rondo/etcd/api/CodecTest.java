@@ -46,7 +46,7 @@ class CodecTest {
   }
 
   @Property
-  void givesBackNumbers(@ForAll long number) {
+  void int64RoundTripsNumbersAsDecimalText(@ForAll long number) {
     Bytes bytes = Codec.int64().encode(number);
 
     assertThat(bytes.utf8()).isEqualTo(Long.toString(number));
@@ -54,12 +54,12 @@ class CodecTest {
   }
 
   @Test
-  void givesBackText() {
+  void utf8RoundTripsText() {
     assertThat(Codec.utf8().encode("héllo €").as(Codec.utf8())).isEqualTo("héllo €");
   }
 
   @Test
-  void isMadeOfTwoFunctions() {
+  void ofBuildsACodecFromAnEncoderAndADecoder() {
     Codec<URI> address =
         Codec.of(uri -> Bytes.utf8(uri.toString()), bytes -> URI.create(bytes.utf8()));
 
@@ -72,7 +72,7 @@ class CodecTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"250\n", "250\r\n", "250 \r\n", "\uFEFF250", "\uFEFF\t 250 \r\n\r\n"})
-  void readsANumberAsShellsAndEditorsWriteIt(String text) {
+  void int64IgnoresSurroundingWhitespaceAndAByteOrderMark(String text) {
     assertThat(kv("limit", text).value(Codec.int64())).isEqualTo(250);
   }
 
@@ -90,7 +90,7 @@ class CodecTest {
         "1\uFEFF2",
         "9223372036854775808\n"
       })
-  void refusesWhatIsNoNumber(String text) {
+  void int64RejectsTextThatIsNotALong(String text) {
     assertThatThrownBy(() -> Codec.int64().decode(Bytes.utf8(text)))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -101,7 +101,7 @@ class CodecTest {
   }
 
   @Test
-  void failsOnAValueThatCannotBeDecodedWithoutTellingIt() {
+  void failsOnAnUndecodableValueWithoutRevealingIt() {
     var failure =
         catchThrowableOfType(
             DecodingException.class, () -> kv("apples", SECRET).value(Codec.int64()));
@@ -141,7 +141,7 @@ class CodecTest {
 
   @Test
   @SuppressWarnings("NullAway") // as users might whose compiler does not look
-  void takesWhateverACodecDoes() {
+  void throwsDecodingExceptionIfACodecThrowsACheckedExceptionOrReturnsNull() {
     var checked = new Exception("thrown by the test");
     var throwing =
         new Broken(

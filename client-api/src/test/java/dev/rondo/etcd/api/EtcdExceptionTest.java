@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class EtcdExceptionTest {
   @Test
-  void namesTheOperationTheEndpointAndTheAttempts() {
+  void reportsTheOperationTheEndpointAndTheAttempts() {
     var cause = new IllegalStateException("below");
     var call = new EtcdException.Call("put", "https://10.0.0.1:2379", 3);
 
@@ -60,7 +60,7 @@ class EtcdExceptionTest {
   }
 
   @Test
-  void saysNothingOfEndpointsIfNoAttemptWasMade() {
+  void omitsTheEndpointFromTheMessageIfNoAttemptWasMade() {
     var failure = EtcdException.of(Code.CLOSED, WriteOutcome.NOT_APPLIED, "lock", "no luck", null);
 
     assertThat(failure).hasMessage("lock: no luck");
@@ -80,7 +80,7 @@ class EtcdExceptionTest {
   }
 
   @Test
-  void hasAFormForWritesOfWhichNobodyKnows() {
+  void outcomeUnknownExceptionIsAnEtcdExceptionWithAnUnknownOutcome() {
     var call = new EtcdException.Call("txn", "http://10.0.0.1:2379", 1);
 
     var failure = new OutcomeUnknownException(Code.UNAVAILABLE, call, "connection lost", null);

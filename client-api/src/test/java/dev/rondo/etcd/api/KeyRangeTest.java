@@ -23,7 +23,7 @@ class KeyRangeTest {
   }
 
   @Property
-  void anIntervalHoldsItsStartAndNotItsEnd(
+  void anIntervalIncludesItsStartAndExcludesItsEnd(
       @ForAll("keys") Bytes one, @ForAll("keys") Bytes other, @ForAll("keys") Bytes key) {
     if (one.equals(other)) {
       return;
@@ -39,7 +39,8 @@ class KeyRangeTest {
   }
 
   @Property
-  void fromAKeyHoldsItAndAllAfterIt(@ForAll("keys") Bytes start, @ForAll("keys") Bytes key) {
+  void anOpenEndedRangeContainsItsStartAndAllLaterKeys(
+      @ForAll("keys") Bytes start, @ForAll("keys") Bytes key) {
     assertThat(KeyRange.from(start).contains(key)).isEqualTo(key.compareTo(start) >= 0);
     assertThat(KeyRange.all().contains(key)).isTrue();
     assertThat(KeyRange.key(start).contains(key)).isEqualTo(key.equals(start));
@@ -56,7 +57,7 @@ class KeyRangeTest {
   }
 
   @Test
-  void writesRangesAsEtcdDoes() {
+  void encodesRangesAsEtcdDoes() {
     assertThat(KeyRange.key("a")).isEqualTo(new KeyRange(Bytes.utf8("a"), Bytes.EMPTY));
     assertThat(KeyRange.prefix("ab")).isEqualTo(new KeyRange(Bytes.utf8("ab"), Bytes.utf8("ac")));
     assertThat(KeyRange.prefix(bytes('a', 0xff)))
@@ -70,7 +71,7 @@ class KeyRangeTest {
   }
 
   @Test
-  void saysWhatItIs() {
+  void reportsWhetherItIsASingleKeyOrOpenEnded() {
     assertThat(KeyRange.key("a").isSingleKey()).isTrue();
     assertThat(KeyRange.key("a").isOpenEnded()).isFalse();
     assertThat(KeyRange.from("a").isOpenEnded()).isTrue();
@@ -98,7 +99,7 @@ class KeyRangeTest {
   }
 
   @Test
-  void doesNotTakeAnIntervalBeforeAllKeysForOneWithoutEnd() {
+  void rejectsAZeroByteAsIntervalEndInsteadOfTreatingItAsOpenEnded() {
     assertThatThrownBy(() -> KeyRange.interval(Bytes.utf8("a"), ZERO))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("the end of a range must come after its start");
@@ -107,7 +108,7 @@ class KeyRangeTest {
   }
 
   @Test
-  void showsItsKindAndItsKeys() {
+  void toStringShowsTheKindOfRangeAndItsKeys() {
     assertThat(KeyRange.key("a\n")).hasToString("KeyRange[key=\"a\\n\"]");
     assertThat(KeyRange.prefix("a/")).hasToString("KeyRange[prefix=\"a/\"]");
     assertThat(KeyRange.interval("a", "c\n")).hasToString("KeyRange[start=\"a\", end=\"c\\n\"]");

@@ -28,7 +28,7 @@ class NumbersTest {
   }
 
   @Test
-  void zeroStandsForNone() {
+  void aLeaseIdOrMemberIdOfZeroIsNone() {
     assertThat(LeaseId.of(0)).isSameAs(LeaseId.NONE);
     assertThat(LeaseId.NONE.isNone()).isTrue();
     assertThat(LeaseId.of(1).isNone()).isFalse();

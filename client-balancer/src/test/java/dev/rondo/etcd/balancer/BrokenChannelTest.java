@@ -62,7 +62,7 @@ class BrokenChannelTest {
   }
 
   @Test
-  void theyAreReplacedLessAndLessOften() {
+  void replacesRepeatedlyBrokenChannelsWithBackoff() {
     List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
     try (ScriptedServer server = ScriptedServer.start();
         Connection connection =
@@ -93,7 +93,7 @@ class BrokenChannelTest {
   }
 
   @Test
-  void aSettingThatThrowsForTheReplacementIsLoggedOnce() {
+  void logsOnceIfTheChannelCustomizerThrowsForEachReplacementChannel() {
     AtomicInteger channels = new AtomicInteger();
     GrpcTuning tuning =
         GrpcTuning.builder()

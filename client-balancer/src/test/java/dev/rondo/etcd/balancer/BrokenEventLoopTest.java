@@ -65,7 +65,7 @@ class BrokenEventLoopTest {
 
   @ParameterizedTest
   @EnumSource
-  void whereAnEventLoopHasEndedCallsGoOn(Which ended) throws Exception {
+  void callsContinueIfAnEventLoopHasDied(Which ended) throws Exception {
     CompletableFuture<RangeResponse> underWay = callThatIsNotAnswered();
 
     for (EventLoop loop : loops(ended)) {
@@ -77,7 +77,7 @@ class BrokenEventLoopTest {
 
   @ParameterizedTest
   @EnumSource
-  void whereAnEventLoopIsBlockedCallsGoOn(Which blocked) {
+  void callsContinueIfAnEventLoopIsBlocked(Which blocked) {
     CompletableFuture<RangeResponse> underWay = callThatIsNotAnswered();
 
     loops(blocked).forEach(loop -> loop.execute(this::block));
@@ -86,7 +86,7 @@ class BrokenEventLoopTest {
   }
 
   @Test
-  void aStalledEventLoopDoesNotUseUpTheTimeToConnect() {
+  void aStalledEventLoopDoesNotUseUpTheConnectTimeout() {
     loops(Which.BOTH).forEach(loop -> loop.execute(this::block));
 
     try (Connection late = connect(server)) {
@@ -100,7 +100,7 @@ class BrokenEventLoopTest {
   }
 
   @Test
-  void anAttemptToConnectDoesNotWaitForGoodForItsEventLoop() {
+  void aConnectionAttemptEventuallyFailsIfItsEventLoopStaysBlocked() {
     loops(Which.BOTH).forEach(loop -> loop.execute(this::block));
 
     try (Connection late = connect(server)) {

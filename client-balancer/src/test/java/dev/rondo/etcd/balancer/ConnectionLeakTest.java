@@ -95,7 +95,7 @@ class ConnectionLeakTest {
    */
   @Test
   @Timeout(120)
-  void anEndpointThatTakesNoPartLeavesNothingBehind() throws Exception {
+  void reconnectingToAnEndpointOfAnotherClusterLeaksNoConnectionObjects() throws Exception {
     try (ScriptedServer one = member(1); // the first one to respond determines the cluster
         ScriptedServer other = member(2);
         Connection connection =
@@ -130,7 +130,7 @@ class ConnectionLeakTest {
   /** A timer that is not cancelled would keep the connection in memory. */
   @Test
   @Timeout(120)
-  void aClosedConnectionLooksForNoLeader() {
+  void aConnectionClosedDuringALeaderSearchIsGarbageCollected() {
     try (ScriptedServer server = member(1)) {
       server.on(
           MaintenanceGrpc.getStatusMethod(),

@@ -63,7 +63,7 @@ class ConnectionTest {
   }
 
   @Test
-  void callsGoRoundAllEndpointsEvenly() {
+  void roundRobinSpreadsCallsEvenlyOverAllEndpoints() {
     servers.forEach(
         server ->
             server.on(
@@ -102,7 +102,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aClosedConnectionSaysSoAtOnce() {
+  void callsOnAClosedConnectionFailWithClosed() {
     Connection connection = connect();
     connection.close();
     connection.close();
@@ -117,7 +117,7 @@ class ConnectionTest {
   }
 
   @Test
-  void closeEndsCallsThatAreOnTheirWay() {
+  void closeFailsCallsInFlight() {
     servers.forEach(server -> server.on(KVGrpc.getRangeMethod(), (request, call) -> {}));
     Connection connection = connect();
     CompletableFuture<RangeResponse> call =
@@ -132,7 +132,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aPatientCloseWaitsForThem() {
+  void aGracefulCloseWaitsForCallsInFlight() {
     servers.forEach(server -> server.on(KVGrpc.getRangeMethod(), (request, call) -> {}));
     Connection connection = connect();
     CompletableFuture<RangeResponse> call =
@@ -151,7 +151,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aPatientCloseClosesForWhoeverIsInterrupted() {
+  void anInterruptedGracefulCloseThrowsAndStillFailsCallsInFlight() {
     servers.forEach(server -> server.on(KVGrpc.getRangeMethod(), (request, call) -> {}));
     Connection connection = connect();
     CompletableFuture<RangeResponse> call =
@@ -167,7 +167,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anyDurationWillDo() {
+  void awaitReadyAndCloseAcceptAHugeTimeout() {
     Duration longest = Duration.ofSeconds(Long.MAX_VALUE);
     Connection connection = connect();
 
@@ -273,7 +273,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aFailureShowsWhereItsCallerWaited() {
+  void aFailedBlockingCallHasTheCallersStackTrace() {
     try (Connection connection = connect()) {
       assertThatThrownBy(() -> get(connection))
           .isInstanceOfSatisfying(

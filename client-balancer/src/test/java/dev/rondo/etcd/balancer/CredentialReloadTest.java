@@ -204,7 +204,7 @@ class CredentialReloadTest {
   }
 
   @Test
-  void reloadingAndFurtherConnectionsFollowTheSettingsThatReplacedOthers() throws IOException {
+  void replaceTlsAlsoAppliesToReloadingAndToConnectTo() throws IOException {
     start(1);
     CertificateFiles second = CERTIFICATES.client("second");
     CertificateFiles third = CERTIFICATES.client("third");
@@ -228,7 +228,7 @@ class CredentialReloadTest {
   }
 
   @Test
-  void aPlaintextOrClosedConnectionTakesNoTlsSettings() {
+  void replaceTlsFailsOnAPlaintextOrClosedConnection() {
     start(1);
     Connection closed = connect(CERTIFICATES.ca());
     closed.close();
@@ -255,7 +255,7 @@ class CredentialReloadTest {
   }
 
   @Test
-  void aCallIsFinishedWhereItIsThoughItsConnectionIsReplaced() throws Exception {
+  void aCallInFlightCompletesOnItsOldConnectionAfterAReload() throws Exception {
     start(1);
     ScriptedServer server = servers.get(0);
     try (Connection connection = connected()) {
@@ -277,7 +277,7 @@ class CredentialReloadTest {
   }
 
   @Test
-  void streamsAreToldToLeaveAndDownloadsAreFinished() throws Exception {
+  void aReloadEndsLongLivedStreamsButLetsSnapshotDownloadsFinish() throws Exception {
     start(1);
     ScriptedServer server = servers.get(0);
     server.on(LeaseGrpc.getLeaseKeepAliveMethod(), (request, call) -> {});
@@ -309,7 +309,7 @@ class CredentialReloadTest {
   }
 
   @Test
-  void theConnectionIsKeptWhereTheNewIdentityIsRefusedAndRenewedOnceItIsTaken() throws Exception {
+  void keepsTheOldConnectionUntilTheServerAcceptsANewCertificate() throws Exception {
     start(2);
     try (Connection connection = connected()) {
       show(OTHERS.client("foreign"));

@@ -78,7 +78,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void anotherPairIsTakenAtTheNextLookAndTold() throws IOException {
+  void loadsANewCertificateAndKeyAtTheNextCheckAndEmitsAnEvent() throws IOException {
     watch(old());
     copy(NEW.certificate(), "client.pem");
     copy(NEW.key(), "client.key");
@@ -103,7 +103,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void whatChangedBetweenTheSettingsAndTheConnectionIsTakenAtOnce() throws IOException {
+  void reloadsAtOnceIfTheFilesChangedAfterTheSettingsWereBuilt() throws IOException {
     Tls tls = old();
     copy(NEW.certificate(), "client.pem");
     copy(NEW.key(), "client.key");
@@ -114,7 +114,8 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void halfOfAPairChangesNothingAndIsWarnedOfOnceWithoutItsContent() throws IOException {
+  void ignoresANewCertificateWithoutItsKeyAndWarnsOnceWithoutLoggingTheContent()
+      throws IOException {
     watch(old());
     Path certificate = copy(NEW.certificate(), "client.pem");
 
@@ -138,7 +139,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void eachProblemIsWarnedOfOnceAndAgainAfterAllWasWell() throws IOException {
+  void warnsOncePerProblemAndAgainIfItRecursAfterARecovery() throws IOException {
     watch(old());
     String key = Files.readString(OLD.key());
     Path file = folder.resolve("client.key");
@@ -161,7 +162,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void aBrokenIdentityDoesNotKeepANewCaOut() throws IOException {
+  void loadsANewCaEvenIfTheClientCertificateDoesNotMatchItsKey() throws IOException {
     watch(old());
     copy(NEW.certificate(), "client.pem");
     Files.writeString(
@@ -181,7 +182,7 @@ class CredentialReloaderTest {
 
   /** Kubernetes updates files this way: it replaces a symbolic link to their directory. */
   @Test
-  void aFolderThatIsSwappedIsNoticedThoughSizesAndTimesAreTheSame() throws IOException {
+  void detectsASwappedDirectoryEvenIfFileSizesAndTimestampsAreUnchanged() throws IOException {
     Path before = Files.createDirectory(folder.resolve("before"));
     Path after = Files.createDirectory(folder.resolve("after"));
     Path data = Files.createSymbolicLink(folder.resolve("data"), before);
@@ -204,7 +205,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void aFileThatIsWrittenAgainAsItWasIsNoNews() throws IOException {
+  void emitsNoEventIfARewrittenFileHasTheSameCertificate() throws IOException {
     watch(old());
 
     Files.writeString(folder.resolve("client.pem"), "\n# touched\n", StandardOpenOption.APPEND);
@@ -240,7 +241,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void nobodyLooksAgainWhereThatIsSwitchedOffOrThereAreNoFiles() throws IOException {
+  void reloadingIsOffForAZeroIntervalOrWithoutFiles() throws IOException {
     assertThat(old().reloadEvery()).contains(INTERVAL);
     assertThat(Tls.system().reloadEvery()).isEmpty();
     assertThat(

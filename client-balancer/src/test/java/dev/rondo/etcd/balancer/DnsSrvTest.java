@@ -97,7 +97,7 @@ class DnsSrvTest {
   }
 
   @Test
-  void theServiceInTheClearIsUsedWhereTheUserSaysSo() {
+  void usesThePlaintextServiceIfConfigured() {
     dns.records(
         records()
             .service(SECURE, 0, 0, second.port(), "m1.etcd.test")
@@ -125,7 +125,7 @@ class DnsSrvTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aServiceThatIsNotOfferedIsSaidSoAndTheOtherOneIsNeverUsedInItsPlace(boolean isDenied) {
+  void reportsAMissingTlsServiceAndDoesNotFallBackToPlaintext(boolean isDenied) {
     DnsRecords records = records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test");
     dns.records(isDenied ? records.noService(SECURE) : records);
     try (Connection connection = connect(DnsSrv.of("etcd.test"))) {
@@ -152,7 +152,7 @@ class DnsSrvTest {
   }
 
   @Test
-  void theNextPriorityJoinsWhileNoBetterOneIsConnectedAndLeavesAfterwards() {
+  void usesTheNextPriorityOnlyWhileNoPreferredEndpointIsConnected() {
     try (TcpProxy better = TcpProxy.to("127.0.0.1", first.port())) {
       dns.records(
           records()
@@ -177,7 +177,7 @@ class DnsSrvTest {
   }
 
   @Test
-  void aSilentPriorityIsPassedOverAfterASecond() {
+  void fallsBackToTheNextPriorityIfThePreferredEndpointIsUnresponsive() {
     try (TcpProxy silent = TcpProxy.to("127.0.0.1", first.port())) {
       silent.blackhole();
       dns.records(
@@ -194,7 +194,7 @@ class DnsSrvTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void recordsAreAskedForAgainWhenTheirTimeIsOverAndNotBefore() {
+  void queriesRecordsAgainWhenTheirTtlExpiresAndNotBefore() {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test").ttl(8));
     long start = System.nanoTime();
     try (Connection connection = connect(IN_THE_CLEAR)) {
@@ -221,7 +221,7 @@ class DnsSrvTest {
   }
 
   @Test
-  void anEndpointThatMovesIsFollowedLongBeforeTheTimeIsOver() {
+  void refreshesRecordsBeforeTheirTtlExpiresIfAnEndpointDisconnects() {
     try (TcpProxy old = TcpProxy.to("127.0.0.1", first.port())) {
       dns.records(records().service(CLEAR, 0, 0, old.port(), "m0.etcd.test").ttl(3_600));
       try (Connection connection = connect(IN_THE_CLEAR)) {
@@ -245,7 +245,7 @@ class DnsSrvTest {
   @ParameterizedTest
   @EnumSource
   @Execution(ExecutionMode.CONCURRENT)
-  void noFailureOfDnsEmptiesTheList(Failure failure) {
+  void keepsTheEndpointsIfADnsLookupFails(Failure failure) {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test"));
     try (Connection connection = connect(IN_THE_CLEAR)) {
       get(connection);
@@ -281,7 +281,7 @@ class DnsSrvTest {
 
   @Test
   @Measured
-  void nothingBlocksWhileDnsIsSilentAtTheStart() {
+  void buildDoesNotBlockWhileDnsIsUnresponsive() {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test"));
     dns.pause();
     long start = System.nanoTime();
@@ -308,7 +308,7 @@ class DnsSrvTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aListGivenByHandIsNotChangedByDnsAnyMore() {
+  void replaceEndpointsStopsDnsDiscovery() {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test"));
     try (Connection connection = connect(IN_THE_CLEAR)) {
       get(connection);
@@ -325,7 +325,7 @@ class DnsSrvTest {
   }
 
   @Test
-  void anEndpointIsNotOneOfAConnectionThatKnowsNone() {
+  void rejectsPinningToAnEndpointWhileNoneHasBeenDiscovered() {
     try (Connection connection = connect(IN_THE_CLEAR)) {
       assertThatThrownBy(() -> Calls.over(connection).at(Endpoint.parse(first.endpoint())))
           .isInstanceOf(IllegalArgumentException.class)
@@ -334,7 +334,7 @@ class DnsSrvTest {
   }
 
   @Test
-  void whatContradictsItselfIsRefused() {
+  void rejectsContradictoryDiscoverySettings() {
     assertThatThrownBy(() -> builder(IN_THE_CLEAR).endpoints("http://127.0.0.1:1").build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("endpoints(...) and discover(...) cannot be combined");
@@ -353,7 +353,7 @@ class DnsSrvTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".", "a..b", "http://etcd.test", "etcd.test:2379", "ä.test"})
-  void aDomainThatIsNoneIsRefused(String domain) {
+  void rejectsAnInvalidDomain(String domain) {
     assertThatThrownBy(() -> DnsSrv.of(domain))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("domain must be a name such as example.com, but was \"" + domain + "\"");
@@ -361,7 +361,7 @@ class DnsSrvTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a.b", "a_b"})
-  void aServiceNameThatIsNoneIsRefused(String name) {
+  void rejectsAnInvalidServiceName(String name) {
     assertThatThrownBy(() -> DnsSrv.builder("etcd.test").serviceName(name))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("serviceName must be 1 to 40 letters, digits and hyphens");

@@ -80,7 +80,7 @@ class EndpointTest extends ParserContract {
         "unix://|name a socket file",
         "unix:///run/|name a socket file as in unix:///run/etcd.sock, was \"unix:///run/\""
       })
-  void refusesWhatIsNoEndpoint(String url, String said) {
+  void rejectsAnInvalidUrl(String url, String said) {
     assertThatThrownBy(() -> Endpoint.parse(url))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(said)
@@ -123,7 +123,7 @@ class EndpointTest extends ParserContract {
 
   @ParameterizedTest
   @MethodSource("lists")
-  void readsListsAsPeopleWriteThem(String text, String endpoints) {
+  void parsesEndpointListsInCommonFormats(String text, String endpoints) {
     assertThat(Endpoints.parse(List.of(text), false).list()).hasToString(endpoints);
   }
 
@@ -161,7 +161,7 @@ class EndpointTest extends ParserContract {
 
   @ParameterizedTest
   @MethodSource("wrongLists")
-  void refusesAListWithItsOwnReason(String text, String reason) {
+  void rejectsAnInvalidListWithASpecificReason(String text, String reason) {
     assertThatThrownBy(() -> Connection.builder().endpoints(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason)
@@ -204,7 +204,7 @@ class EndpointTest extends ParserContract {
   }
 
   @Test
-  void aConnectionNeedsEndpointsAndCredentialsThatFitThem() {
+  void buildRejectsMissingEndpointsAndTlsSettingsForPlaintextEndpoints() {
     assertThatThrownBy(() -> Connection.builder().build())
         .hasMessage("a connection needs at least one endpoint, but none was configured");
     assertThatThrownBy(() -> Connection.builder().endpoints("http://a:1").tls(Tls.system()).build())
@@ -215,7 +215,7 @@ class EndpointTest extends ParserContract {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "localhost:2379", "[::1]", "https://etcd", "a b", "1::2::3", "::1]:1"})
-  void refusesWhatIsNoServerName(String name) {
+  void rejectsAnInvalidServerName(String name) {
     assertThatThrownBy(() -> Tls.builder().serverName(name))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(

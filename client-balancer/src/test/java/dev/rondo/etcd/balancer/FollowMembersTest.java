@@ -106,7 +106,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void theMembersTakeThePlaceOfTheSeeds() {
+  void advertisedUrlsReplaceTheSeedEndpoints() {
     list(seed, CLUSTER, member(other.endpoint()));
     list(other, CLUSTER, member(other.endpoint()));
     try (Connection connection = builder(EVERY_SECOND).build()) {
@@ -122,7 +122,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void learnersThoseNotStartedAndOtherSchemesArePassedOver() {
+  void skipsLearnersUnstartedMembersAndUrlsWithAnotherScheme() {
     list(
         seed,
         CLUSTER,
@@ -139,7 +139,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void aListThatLeavesNobodyIsToldAndNeverInstalled() {
+  void reportsAndIgnoresAMemberListWithoutAUsableUrl() {
     list(seed, CLUSTER, member("https://192.0.2.3:2379"));
     try (Connection connection = builder(EVERY_SECOND).build()) {
       await().until(() -> asked(seed) > 2);
@@ -155,7 +155,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void aListThatCannotBeReadChangesNothing() {
+  void keepsTheEndpointsIfTheMemberListCannotBeRead() {
     seed.on(
         ClusterGrpc.getMemberListMethod(),
         (request, call) -> call.fail(Status.PERMISSION_DENIED.withDescription("not for you")));
@@ -188,7 +188,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void theListFollowsAnEndpointThatChangesItsCluster() {
+  void followsTheMembersOfANewClusterIfANewClusterIsAllowed() {
     belongs(seed, CLUSTER);
     belongs(other, 0xdead);
     list(seed, CLUSTER, member(seed.endpoint()));
@@ -209,7 +209,7 @@ class FollowMembersTest {
 
   /** Some proxies report the cluster ID only in the member list. */
   @Test
-  void advertisedUrlsCannotChooseAnotherClusterThanThatOfTheList() {
+  void rejectsAnAdvertisedUrlWhoseClusterIdDiffersFromTheMemberList() {
     belongs(other, 0xdead);
     list(seed, CLUSTER, member(other.endpoint()));
     try (Connection connection = builder(EVERY_SECOND).build()) {
@@ -235,7 +235,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void theSeedsStayWhileNoAdvertisedUrlCanBeReachedAndComeBackWhenNoneCan() {
+  void usesTheSeedEndpointsWheneverNoAdvertisedUrlIsReachable() {
     try (TcpProxy advertised = TcpProxy.to("127.0.0.1", other.port())) {
       String url = "http://127.0.0.1:" + advertised.port();
       advertised.refuse();
@@ -258,7 +258,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void advertisedUrlsAreMappedAndMayBePassedOver() {
+  void aMappingCanRewriteOrSkipAdvertisedUrls() {
     list(seed, CLUSTER, member("http://10.0.0.1:2379"), member("http://10.0.0.2:2379"));
     list(other, CLUSTER, member("http://10.0.0.1:2379"), member("http://10.0.0.2:2379"));
     MemberSync mapped =
@@ -275,7 +275,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void aMappingThatFailsIsToldAndChangesNothing() {
+  void reportsAMappingThatThrowsAndKeepsTheEndpoints() {
     list(seed, CLUSTER, member("http://10.0.0.1:2379"));
     MemberSync broken =
         MemberSync.builder()
@@ -293,7 +293,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void urlsThatMeanThisMachineArePassedOverUnlessTheSeedsDoToo() {
+  void skipsLoopbackAndWildcardUrlsIfTheSeedHasAnotherHostName() {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host("seed.etcd.test", "127.0.0.1"))) {
       list(
           seed,
@@ -317,7 +317,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void aDisconnectedEndpointIsAReasonToReadTheListLongBeforeTheInterval() {
+  void refreshesTheMemberListEarlyIfAnEndpointDisconnects() {
     try (TcpProxy leaving = TcpProxy.to("127.0.0.1", other.port())) {
       String url = "http://127.0.0.1:" + leaving.port();
       list(seed, CLUSTER, member(url), member(seed.endpoint()));
@@ -335,7 +335,7 @@ class FollowMembersTest {
   }
 
   @Test
-  void aListGivenByHandEndsIt() {
+  void replaceEndpointsStopsFollowingMembers() {
     list(seed, CLUSTER, member(other.endpoint()));
     list(other, CLUSTER, member(other.endpoint()));
     try (Connection connection = builder(EVERY_SECOND).build()) {
@@ -351,7 +351,7 @@ class FollowMembersTest {
 
   @Test
   @Measured
-  void aPatientCloseDoesNotWaitForAList() {
+  void aGracefulCloseDoesNotWaitForAMemberListRequest() {
     seed.on(ClusterGrpc.getMemberListMethod(), (request, call) -> {});
     Connection connection = builder(EVERY_SECOND).build();
     await().until(() -> asked(seed) == 1);

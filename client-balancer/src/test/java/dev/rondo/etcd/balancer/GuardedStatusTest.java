@@ -109,7 +109,7 @@ class GuardedStatusTest {
   }
 
   @Test
-  void theLeaderIsKnownOnceSomebodyLoggedIn() {
+  void findsTheLeaderAfterTheFirstLogin() {
     Connection connection = connect(3);
     assertThat(connection.endpoints()).noneMatch(EndpointStatus::isLeader);
     Blocking.await(put(connection));
@@ -124,7 +124,7 @@ class GuardedStatusTest {
   }
 
   @Test
-  void aMemberOfAnotherClusterTakesNoPartFromTheStart() {
+  void rejectsAMemberOfAnotherClusterBeforeAnyLogin() {
     servers.get(1).stop();
     Connection connection = connect(2);
     member(1, 0xabcd);
@@ -141,7 +141,7 @@ class GuardedStatusTest {
 
   @Test
   @Measured
-  void theWordOfTheOthersIsEnoughWhereTheLeaderDoesNotKnowTheToken() {
+  void learnsTheLeaderFromOtherMembersIfTheLeaderRejectsTheToken() {
     Connection connection = connect(3);
     servers
         .get(2)
@@ -157,7 +157,7 @@ class GuardedStatusTest {
 
   /** A member that lags behind does not respond to calls with a token that it does not know yet. */
   @Test
-  void aMemberThatIsSilentOnlyToThoseWithATokenIsThere() {
+  void aMemberThatAnswersOnlyProbesWithoutATokenStaysConnected() {
     ScriptedServer behind = servers.get(2);
     behind.on(
         MaintenanceGrpc.getStatusMethod(),

@@ -127,7 +127,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aContextOfTheJdkBringsItsTrustAndIdentity() throws Exception {
+  void aJdkSslContextSuppliesTrustAndTheClientCertificate() throws Exception {
     try (ScriptedServer server =
             answering(ScriptedServer.builder().tls(OWN).clientAuth(CERTIFICATES.ca()).start());
         Connection connection = connect(server, Tls.builder().sslContext(context("TLS")).build())) {
@@ -141,7 +141,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aWrongNameIsRefusedWithAContextOfTheJdkToo() throws Exception {
+  void rejectsAWrongHostNameWithAJdkSslContext() throws Exception {
     try (ScriptedServer wrong =
             answering(ScriptedServer.builder().tls(CERTIFICATES.wrongName()).start());
         Connection connection = connect(wrong, Tls.builder().sslContext(context("TLS")).build());
@@ -159,7 +159,7 @@ class HandshakeTest {
   }
 
   @Test
-  void eachEndpointIsVerifiedUnderItsOwnNameWithAContextOfTheJdkToo() throws Exception {
+  void verifiesEachEndpointAgainstItsOwnHostNameWithAJdkSslContext() throws Exception {
     try (ScriptedServer first = answering(ScriptedServer.builder().tls(OWN).start());
         ScriptedServer second =
             answering(
@@ -188,7 +188,7 @@ class HandshakeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  void aVersionThatBothSpeakIsTaken(String version) throws Exception {
+  void negotiatesACommonTlsVersion(String version) throws Exception {
     try (ScriptedServer server =
             answering(ScriptedServer.builder().tls(OWN).protocols(version).start());
         Connection ours = connect(server, Tls.builder().trust(CERTIFICATES.ca()).build());
@@ -199,7 +199,7 @@ class HandshakeTest {
   }
 
   @Test
-  void noVersionInCommonIsSaid() throws Exception {
+  void reportsATlsVersionMismatch() throws Exception {
     try (ScriptedServer server =
             answering(ScriptedServer.builder().tls(OWN).protocols("TLSv1.3").start());
         Connection connection =
@@ -209,7 +209,7 @@ class HandshakeTest {
   }
 
   @Test
-  void noCipherSuiteInCommonIsSaid() throws Exception {
+  void reportsAFailedHandshakeIfThereIsNoCommonCipherSuite() throws Exception {
     String cbc = "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"; // not offered: HTTP/2 forbids it
     try (ScriptedServer server =
             answering(
@@ -222,7 +222,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aCipherSuiteInCommonIsTaken() throws Exception {
+  void negotiatesACommonCipherSuite() throws Exception {
     try (ScriptedServer server =
             answering(
                 ScriptedServer.builder()
@@ -239,7 +239,7 @@ class HandshakeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%", "%25"})
-  void aCertificateNamesAnIpv6AddressWithoutItsZone(String separator) throws Exception {
+  void ignoresTheIpv6ZoneWhenVerifyingTheCertificate(String separator) throws Exception {
     NetworkInterface loopback =
         NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]);
     assumeTrue(loopback != null, "needs IPv6");
@@ -258,7 +258,7 @@ class HandshakeTest {
 
   @ParameterizedTest
   @EnumSource(SslProvider.class)
-  void aContextOfNettyIsUsedWithVerifiedNamesAndNeverReleased(SslProvider provider)
+  void usesANettySslContextWithHostNameVerificationAndDoesNotReleaseIt(SslProvider provider)
       throws Exception {
     CertificateFiles client = CERTIFICATES.client();
     SslContext context =
@@ -299,7 +299,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aContextOfNettyThatCannotWorkIsRefusedAtOnce() throws Exception {
+  void rejectsAnUnusableNettySslContextBeforeConnecting() throws Exception {
     SslContext forServers =
         GrpcSslContexts.forServer(OWN.certificate().toFile(), OWN.key().toFile()).build();
     SslContext withoutAlpn = SslContextBuilder.forClient().build();

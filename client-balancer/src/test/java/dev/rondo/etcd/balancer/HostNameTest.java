@@ -56,7 +56,7 @@ class HostNameTest {
 
   @Test
   @Measured
-  void aHostThatMovesIsFollowedWhenItsOldAddressIsGone() {
+  void connectsToTheNewAddressOfAHostOnceTheOldAddressIsDown() {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"));
         ScriptedServer there = answering();
         ScriptedServer elsewhere = answering();
@@ -79,7 +79,7 @@ class HostNameTest {
   }
 
   @Test
-  void aHostOfSeveralAddressesIsOneEndpointAndAllAreTried() {
+  void aHostWithSeveralAddressesIsOneEndpointAndAllAddressesAreTried() {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.3", "127.0.0.2"));
         ScriptedServer server = answering();
         TcpProxy unused = TcpProxy.to("127.0.0.1", server.port());
@@ -95,7 +95,7 @@ class HostNameTest {
   }
 
   @Test
-  void anAddressThatNeverAnswersHoldsUpNoOther() {
+  void anUnresponsiveAddressDoesNotBlockTheOtherAddressesOfAHost() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering();
         TcpProxy unused = TcpProxy.to("127.0.0.1", server.port());
@@ -111,7 +111,7 @@ class HostNameTest {
   }
 
   @Test
-  void aHostThatOnlyTheJdkKnowsIsReached() {
+  void fallsBackToTheJdkResolverIfDnsDoesNotKnowTheHost() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering();
         Connection connection = connect(dns, "only-the-jdk-knows.test", server.port())) {
@@ -121,7 +121,7 @@ class HostNameTest {
 
   @Test
   @Measured
-  void aHostOfTheHostsFileIsReachedWhileDnsIsSilent() {
+  void resolvesFromTheHostsFileWhileDnsIsUnresponsive() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering()) {
       dns.pause();
@@ -135,7 +135,7 @@ class HostNameTest {
   }
 
   @Test
-  void aHostThatOnlyTheJdkKnowsIsReachedWhileDnsIsSilent() {
+  void fallsBackToTheJdkResolverWhileDnsIsUnresponsive() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering()) {
       dns.pause();
@@ -148,7 +148,7 @@ class HostNameTest {
   }
 
   @Test
-  void aHostThatDoesNotExistIsFoundOnceItDoes() {
+  void connectsOnceAnUnknownHostAppearsInDns() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering();
         Connection connection = connect(dns, HOST, server.port())) {
@@ -164,7 +164,7 @@ class HostNameTest {
   }
 
   @Test
-  void aServerThatRefusesToAnswerIsPassedOver() {
+  void skipsADnsServerThatRefusesQueries() {
     try (DnsServer refusing = DnsServer.start(DnsRecords.refusingAll());
         DnsServer knowing = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"));
         ScriptedServer server = answering();
@@ -178,7 +178,7 @@ class HostNameTest {
   }
 
   @Test
-  void dnsServersAreGivenByAddress() {
+  void dnsServersRejectsAnUnresolvedAddressAndAnEmptyList() {
     assertThatThrownBy(
             () ->
                 Connection.builder().dnsServers(InetSocketAddress.createUnresolved("dns.test", 53)))

@@ -93,7 +93,7 @@ class KeyFormsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"prime256v1", "secp384r1"})
-  void anEcKeyAloneIsTakenWithItsParametersBefore(String curve) throws IOException {
+  void acceptsASec1EcKeyPrecededByEcParameters(String curve) throws IOException {
     Path key = openSsl.ecKey(curve);
 
     assertThat(key).content().contains("BEGIN EC PARAMETERS").contains("BEGIN EC PRIVATE KEY");
@@ -101,7 +101,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void anEcKeyIsTakenThoughItsCurveIsNoneThatServersTakeByDefault() {
+  void loadsAnEcKeyOnTheSecp521r1Curve() {
     Path key = openSsl.ecKey("secp521r1");
 
     Tls tls = Tls.builder().identity(openSsl.certificate(key), key).build();
@@ -110,7 +110,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void anEcKeyWithoutItsPublicPartIsTaken() {
+  void acceptsAnEcKeyWithoutItsPublicKey() {
     Path key = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(key);
     Path bare =
@@ -121,7 +121,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void anRsaKeyAloneIsTaken() {
+  void acceptsAPkcs1RsaKey() {
     Path key = openSsl.rsaKey(Lengths.of(2048, 4096));
     Path certificate = openSsl.certificate(key);
 
@@ -146,7 +146,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aWrongPasswordIsSaidAndNotShown() {
+  void reportsAWrongPasswordWithoutRevealingIt() {
     Path plain = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(plain);
     Path key = encrypted(plain, "-iter", "1");
@@ -189,7 +189,7 @@ class KeyFormsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-scrypt", "-v2 des3"})
-  void anEncryptionThatTheJdkLacksIsRefusedWithTheWayToConvertIt(String how) {
+  void rejectsAnEncryptionThatTheJdkLacksWithAConversionHint(String how) {
     Path plain = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(plain);
     Path key = encrypted(plain, how.split(" "));
@@ -203,7 +203,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void theOldEncryptionOfOpensslIsRefusedWithTheWayToConvertIt() {
+  void rejectsLegacyOpensslEncryptionWithAConversionHint() {
     Path plain = openSsl.rsaKey(2048);
     Path certificate = openSsl.certificate(plain);
     Path key =
@@ -225,7 +225,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void oneFileMayHoldEverythingWithTextBetweenAndTheLineEndsOfWindows() throws IOException {
+  void acceptsKeyAndCertificatesInOneFileWithExtraTextAndWindowsLineEndings() throws IOException {
     Path key = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(key);
     Path all =
@@ -245,7 +245,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aChainIsBroughtIntoItsOrderAndOthersAreLeftOut() throws Exception {
+  void sortsTheChainAndDropsUnrelatedCertificates() throws Exception {
     X509Bundle root = authority("root").buildSelfSigned();
     X509Bundle between = authority("between").buildIssuedBy(root);
     X509Bundle own = new CertificateBuilder().ecp256().subject("CN=own").buildIssuedBy(between);
@@ -268,7 +268,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aFileThatIsCutOffIsRefusedThoughWhatStandsBeforeIsWhole() throws IOException {
+  void rejectsATruncatedFileEvenIfItsEarlierBlocksAreComplete() throws IOException {
     String one = Files.readString(CERTIFICATES.ca());
     Path cut = file("cut.pem", one + one.substring(0, one.length() / 2));
 
@@ -279,7 +279,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aKeyOfAnotherKindOrOnAnotherCurveDoesNotBelong() {
+  void rejectsAKeyWhoseAlgorithmOrCurveDiffersFromTheCertificate() {
     Path key = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(key);
     Path rsa = openSsl.rsaKey(2048);
@@ -298,7 +298,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aKeyInAFormThatNobodyKnowsIsNamed() throws IOException {
+  void rejectsAnUnsupportedKeyFormatAndReportsItsPemLabel() throws IOException {
     Path certificate = openSsl.certificate(openSsl.ecKey("prime256v1"));
     Path key =
         file("dsa.key", "-----BEGIN DSA PRIVATE KEY-----\nAAAA\n-----END DSA PRIVATE KEY-----");
@@ -312,7 +312,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aPkcs12FileOfOpensslIsAnIdentity() {
+  void acceptsAPkcs12KeyStoreWrittenByOpenssl() {
     Path key = openSsl.rsaKey(2048);
     Path certificate = openSsl.certificate(key);
     Path store = store(key, certificate);
@@ -334,7 +334,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aPkcs12FileOfTheJdkIsTrusted() throws Exception {
+  void acceptsAPkcs12TrustStoreWrittenByTheJdk() throws Exception {
     Path store = folder.resolve("trust.p12");
     KeyStore trust = KeyStore.getInstance("PKCS12");
     trust.load(null, null);
@@ -361,7 +361,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void whatIsWrongWithAPkcs12FileIsSaid() throws IOException {
+  void reportsWhyAPkcs12FileCannotBeUsed() throws IOException {
     Path key = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(key);
     Path store = store(key, certificate);
@@ -388,7 +388,7 @@ class KeyFormsTest {
   }
 
   @Test
-  void aCaWithoutANameIsToBeGivenASubject() {
+  void rejectsACaWithAnEmptySubjectWithAHint() {
     Path key = openSsl.ecKey("prime256v1");
     Path ca = openSsl.file("ca.pem", "req", "-x509", "-new", "-key", key.toString(), "-subj", "/");
 

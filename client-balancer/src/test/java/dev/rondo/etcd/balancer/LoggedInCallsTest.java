@@ -160,7 +160,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aWriteWhoseTokenIsRefusedIsDoneOnceAndBlamesNoEndpoint() {
+  void aWriteWithAnExpiredTokenIsRetriedWithoutFailoverAndAppliedOnce() {
     Blocking.await(put("a"));
     servers.settleToken(connection);
     servers.expire();
@@ -182,7 +182,7 @@ class LoggedInCallsTest {
     "UNKNOWN, auth: revision in header is old, AUTH_OLD_REVISION",
     "INVALID_ARGUMENT, etcdserver: user name is empty, USER_EMPTY"
   })
-  void aFreshTokenThatIsRefusedAgainEndsWithTheServersCode(
+  void failsWithTheServersCodeIfRenewedTokensAreAlsoRejected(
       Status.Code grpc, String text, Code code) {
     for (ScriptedServer server : servers.all()) {
       server.on(
@@ -204,7 +204,7 @@ class LoggedInCallsTest {
     "UNAUTHENTICATED, etcdserver: invalid auth token",
     "UNKNOWN, auth: invalid auth token"
   })
-  void tokensThatNoMemberKnowsCostOneLoginASecond(Status.Code grpc, String text) {
+  void logsInAtMostOnceASecondIfAllMembersRejectEveryToken(Status.Code grpc, String text) {
     for (ScriptedServer server : servers.all()) {
       server.on(
           KVGrpc.getRangeMethod(),
@@ -219,7 +219,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void theLateRefusalOfAnOldTokenLogsInNoMore() {
+  void aLateRejectionOfAnOldTokenTriggersNoNewLogin() {
     Blocking.await(get());
     servers.expire();
     for (ScriptedServer server : servers.all()) {
@@ -255,7 +255,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aRefusedLoginFailsAllWhoWaitWithItsCode() {
+  void aRejectedLoginFailsAllWaitingCallsWithItsCode() {
     holdLogins();
     var calls = IntStream.range(0, 100).mapToObj(i -> get()).toList();
     await().until(() -> servers.logins() == 1);
@@ -292,7 +292,7 @@ class LoggedInCallsTest {
 
   @Test
   @Measured
-  void aPasswordThatIsPutRightIsTakenSoonAfter() {
+  void callsSucceedSoonAfterTheServerStartsAcceptingThePassword() {
     failLogins(GuardedServers.AUTH_FAILED);
     assertThat(failure(get()).code()).isEqualTo(Code.AUTH_FAILED);
 
@@ -307,7 +307,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void cancellingACallThatWaitsLeavesTheLoginToTheOthers() {
+  void cancellingAWaitingCallDoesNotCancelTheSharedLogin() {
     holdLogins();
     var first = get();
     var second = get();
@@ -323,7 +323,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aCallWaitsNoLongerThanItsOwnDeadlineAndTheLoginGoesOn() {
+  void aWaitingCallFailsAtItsDeadlineWhileTheLoginContinues() {
     holdLogins();
 
     EtcdException failure = failure(get(within(Calls.over(connection), Duration.ofMillis(300))));
@@ -339,7 +339,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aLoginGoesOnToTheNextEndpoint() {
+  void aLoginFailsOverToTheNextEndpoint() {
     servers
         .get(0)
         .on(
@@ -360,7 +360,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aCallThatReachesNobodySaysWhy() {
+  void aCallReportsTheConnectionErrorIfNoEndpointIsReachable() {
     servers.all().forEach(ScriptedServer::stop);
     await().until(() -> connected(connection) == 0);
 
@@ -373,7 +373,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void callsGoOnWithoutATokenWhereAuthIsOffAndLogInOnceItIsOn() {
+  void callsCarryNoTokenWhileAuthIsDisabledAndLogInOnceItIsEnabled() {
     failLogins(
         Status.FAILED_PRECONDITION.withDescription("etcdserver: authentication is not enabled"));
     for (ScriptedServer server : servers.all()) {
@@ -394,7 +394,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aPinnedCallLogsInAnewToo() {
+  void aPinnedCallRenewsAnExpiredToken() {
     Calls pinned = Calls.over(connection).at(Endpoint.parse(servers.urls().get(1)));
     servers.settleToken(connection);
     servers.expire();
@@ -408,7 +408,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aCallThatWaitsEndsWhenTheConnectionIsClosed() {
+  void closeFailsACallThatWaitsForALogin() {
     holdLogins();
     var waiting = get();
     await().until(() -> servers.logins() == 1);
@@ -429,7 +429,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void closingInGoodOrderLetsCallsLogInAndFinish() throws Exception {
+  void aGracefulCloseLetsCallsLogInAndFinish() throws Exception {
     holdLogins();
     var waiting = get();
     await().until(() -> servers.logins() == 1);
@@ -442,7 +442,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void closingInGoodOrderDoesNotAwaitALoginThatNobodyNeeds() {
+  void aGracefulCloseDoesNotAwaitALoginThatNoCallNeeds() {
     holdLogins();
     var waiting = get();
     await().until(() -> servers.logins() == 1);
@@ -453,7 +453,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void closingInGoodOrderLetsACallLogInAnew() throws Exception {
+  void aGracefulCloseLetsACallRenewItsToken() throws Exception {
     servers.settleToken(connection);
     for (ScriptedServer server : servers.all()) {
       server.on(KVGrpc.getPutMethod(), (request, call) -> {});
@@ -474,7 +474,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void withoutAUserNobodyLogsIn() {
+  void doesNotLogInIfNoUserIsConfigured() {
     try (Connection nobody = Connection.builder().endpoints(servers.urls()).build()) {
       EtcdException failure = failure(get(Calls.over(nobody)));
 
@@ -485,7 +485,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aTokenFromElsewhereIsShownToEachMemberAndNeverRenewed() {
+  void aFixedTokenIsTriedOnEachMemberAndNeverRenewed() {
     try (Connection fixed =
         Connection.builder().endpoints(servers.urls()).token("from-elsewhere").build()) {
       await().until(() -> connected(fixed) == 2);
@@ -513,7 +513,7 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void refusesWhatCannotBeACredential() {
+  void rejectsAnEmptyOrMalformedUserPasswordOrToken() {
     Map<Runnable, String> mistakes =
         Map.of(
             () -> Connection.builder().user("", "b"),

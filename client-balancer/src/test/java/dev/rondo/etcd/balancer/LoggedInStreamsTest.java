@@ -92,7 +92,7 @@ class LoggedInStreamsTest {
   }
 
   @Test
-  void whatIsDoneWithAStreamBeforeTheLoginIsDoneAfterItInOrder() {
+  void buffersStreamOperationsDuringTheLoginAndReplaysThemInOrder() {
     holdLogins();
     var stream = open(heard);
     LongStream.range(0, 500).forEach(id -> stream.send(renewal(id)));
@@ -114,7 +114,7 @@ class LoggedInStreamsTest {
   }
 
   @Test
-  void aStreamThatIsHalfClosedBeforeTheLoginEndsInGoodOrder() {
+  void aStreamThatIsHalfClosedBeforeTheLoginCompletesNormally() {
     holdLogins();
     var stream = open(heard);
     stream.request(2);
@@ -128,7 +128,7 @@ class LoggedInStreamsTest {
   }
 
   @Test
-  void aStreamWithATokenAtHandNeedsNoLogin() {
+  void aSecondStreamReusesTheCurrentToken() {
     working(new Heard());
 
     var second = open(heard);
@@ -140,7 +140,7 @@ class LoggedInStreamsTest {
   }
 
   @Test
-  void cancellingAStreamThatWaitsEndsItAndLeavesTheLogin() {
+  void cancellingAWaitingStreamEndsItWithoutCancellingTheLogin() {
     holdLogins();
     var stream = open(heard);
     heldLogin();
@@ -206,7 +206,7 @@ class LoggedInStreamsTest {
   }
 
   @Test
-  void aStreamThatWaitsEndsWithTheConnection() {
+  void closeFailsAStreamThatWaitsForALogin() {
     holdLogins();
     open(heard);
     heldLogin();
@@ -217,7 +217,7 @@ class LoggedInStreamsTest {
   }
 
   @Test
-  void aStreamThatWaitsEndsAtOnceWhenTheConnectionIsClosedInGoodOrder() {
+  void aGracefulCloseImmediatelyFailsAStreamThatWaitsForALogin() {
     holdLogins();
     open(heard);
     var login = heldLogin();

@@ -91,7 +91,7 @@ class LoneReadTest {
   }
 
   @Test
-  void itLeavesAMemberWithoutAQuorumForOneThatHasOne() {
+  void aReadFailsOverFromAMemberWithoutAQuorum() {
     hold(false);
 
     CompletableFuture<Long> read = getThere();
@@ -108,7 +108,7 @@ class LoneReadTest {
   }
 
   @Test
-  void itStaysAtAMemberThatHasAQuorumAndIsOnlySlow() {
+  void aReadDoesNotFailOverFromASlowMemberThatHasAQuorum() {
     hold(true);
 
     CompletableFuture<Long> read = getThere();

@@ -155,7 +155,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aSuccessorOnAKeptConnectionIsNotTakenForABalancer() {
+  void aReplacementMemberOnTheSameConnectionIsNotMistakenForALoadBalancer() {
     Calls calls = connect(PickPolicy.LEADER_FOR_WRITES);
     ResponseHeader successor =
         ResponseHeader.newBuilder().setClusterId(CLUSTER).setMemberId(9).build();
@@ -178,7 +178,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aMemberOfAnotherClusterTakesNoPart() {
+  void aMemberOfAnotherClusterGetsNoCalls() {
     servers.get(2).stop();
     Connection made =
         Connection.builder()
@@ -212,7 +212,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void theFirstMemberDoesNotWaitForSilentEndpointsUntilTheyFail() {
+  void usesTheFirstMemberWithoutWaitingForUnresponsiveEndpointsToFail() {
     servers.subList(1, 3).forEach(server -> server.proxy().blackhole());
 
     Blocking.await(put(startToConnect(PickPolicy.ROUND_ROBIN)));
@@ -221,7 +221,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aTieEndsWhenAnotherMemberCanBeReached() {
+  void aTieBetweenTwoClustersIsResolvedWhenAThirdMemberBecomesReachable() {
     member(0, 0xabcd, 7, 1, false);
     servers.get(2).stop();
     CompletableFuture<PutResponse> write = put(startToConnect(PickPolicy.ROUND_ROBIN));
@@ -314,7 +314,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aNewClusterIdIsBelievedOnceAllEndpointsSaySo() {
+  void acceptsANewClusterIdOnceAllEndpointsReportIt() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     servers.forEach(ScriptedServer::stop);
 
@@ -338,7 +338,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void endpointsOfDifferentNewClustersAreNotBelieved() {
+  void rejectsAllEndpointsIfTheyReportDifferentNewClusterIds() {
     connect(PickPolicy.ROUND_ROBIN);
     servers.forEach(ScriptedServer::stop);
 
@@ -355,7 +355,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leaderFirstFindsTheLeaderThoughTermsBeginAnew() {
+  void leaderFirstFindsTheLeaderAfterTheRaftTermIsReset() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     servers.forEach(ScriptedServer::stop);
 
@@ -369,7 +369,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aListWithNoneOfTheOldEndpointsMayBeAnotherCluster() {
+  void replacingAllEndpointsAllowsASwitchToAnotherCluster() {
     member(2, 0xabcd, 7, 3, false);
     Connection made =
         Connection.builder().endpoints(servers.get(0).endpoint()).listener(events::add).build();
@@ -385,7 +385,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aLearnerGetsWhatItCanAnswerAlone() {
+  void aLearnerGetsSerializableReadsButNoWrites() {
     member(2, CLUSTER, 7, 1, true);
     Calls calls = connect(PickPolicy.ROUND_ROBIN);
 
@@ -402,7 +402,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aLearnerThatWasPromotedGetsEverything() {
+  void aPromotedLearnerGetsItsShareOfWrites() {
     member(2, CLUSTER, 7, 1, true);
     Calls calls = connect(PickPolicy.ROUND_ROBIN);
 
@@ -419,7 +419,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leaderFirstSendsWhatTheLeaderDecidesToTheLeader() {
+  void leaderFirstSendsWritesAndLinearizableReadsToTheLeader() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
 
     for (int i = 0; i < 6; i++) {
@@ -437,7 +437,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leaderFirstFollowsTheTermInAnAnswer() {
+  void leaderFirstFindsTheNewLeaderWhenAResponseHasAHigherTerm() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     for (int i = 0; i < 3; i++) {
       member(i, CLUSTER, 8, 2, false);
@@ -463,7 +463,7 @@ class MemberIdentificationTest {
 
   @Test
   @Measured
-  void leaderFirstKeepsWritesBackUntilAnotherLeaderIsNamed() {
+  void leaderFirstHoldsWritesUntilANewLeaderIsReported() {
     servers.forEach(MemberIdentificationTest::ignoreQuorumProbes);
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     servers.get(0).stop();
@@ -517,7 +517,7 @@ class MemberIdentificationTest {
 
   @Test
   @Measured
-  void leaderFirstLeavesALeaderThatSeesNoneAnyMore() {
+  void leaderFirstFailsOverFromAFormerLeaderThatReportsNoLeader() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     member(0, CLUSTER, 7, 0, false); // disconnected from the other members, but not from the client
     member(1, CLUSTER, 8, 2, false);
@@ -535,7 +535,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aCallThatHadNoTimeToLeaveDoesNotBlameTheLeader() {
+  void aCallThatExpiresBeforeItIsSentReportsATimeoutNotAMissingLeader() {
     ClientInterceptor noTimeForPuts =
         new ClientInterceptor() {
           @Override
@@ -561,7 +561,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leaderFirstSaysThatThereWasNoLeader() {
+  void leaderFirstFailsWithNoLeaderIfNoMemberReportsALeader() {
     for (int i = 0; i < 3; i++) {
       member(i, CLUSTER, 7, 0, false);
     }
@@ -575,7 +575,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void aLearnerThatWasTakenForAVoterCostsNoAttempt() {
+  void aRejectionByAnUnrecognizedLearnerDoesNotCountAsAnAttempt() {
     servers
         .get(2)
         .on(
@@ -604,7 +604,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leaderFirstGoesThroughTheOthersWhereOnlyWeHaveLostTheLeader() {
+  void leaderFirstWritesThroughAFollowerIfOnlyTheClientCannotReachTheLeader() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
 
     servers.get(0).stop();
@@ -614,7 +614,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leaderFirstTakesTurnsAmongServersThatDoNotTell() {
+  void leaderFirstUsesRoundRobinIfServersDoNotImplementStatus() {
     for (ScriptedServer server : servers) {
       server.on(
           MaintenanceGrpc.getStatusMethod(),
@@ -630,7 +630,7 @@ class MemberIdentificationTest {
   }
 
   @Test
-  void leastBusySpreadsTheLoadAndPassesOverWhoIsSlow() {
+  void leastBusySpreadsTheLoadAndAvoidsASlowMember() {
     servers.get(1).on(KVGrpc.getPutMethod(), (request, call) -> {}); // no response
     Calls calls = connect(PickPolicy.LEAST_BUSY);
 

@@ -58,7 +58,7 @@ class OutageTest {
   }
 
   @Test
-  void aCallThatDoesNotWaitFailsAtOnceWithTheReason() {
+  void aCallWithoutWaitForReadyFailsAtOnceWithTheReason() {
     server.on(
         KVGrpc.getRangeMethod(), (request, call) -> call.reply(RangeResponse.getDefaultInstance()));
     try (Connection connection = Connection.builder().endpoints(server.endpoint()).build()) {
@@ -81,7 +81,7 @@ class OutageTest {
   }
 
   @Test
-  void itsBeginAndItsEndAreLoggedOnce() {
+  void logsTheStartAndEndOfAnOutageOnce() {
     try (Connection connection = Connection.builder().endpoints(server.endpoint()).build()) {
       connection.awaitReady(PATIENCE);
       server.stop();

@@ -56,7 +56,7 @@ class ReconnectTest {
   }
 
   @Test
-  void anEndpointThatIsCutOffLeavesAtOnceAndComesBack() {
+  void reportsADisconnectAndReconnectsAfterTheTcpConnectionIsCut() {
     try (ScriptedServer server = answering();
         TcpProxy bridge = TcpProxy.to("127.0.0.1", server.port());
         Connection connection = connect("http://127.0.0.1:" + bridge.port())) {
@@ -80,7 +80,7 @@ class ReconnectTest {
   }
 
   @Test
-  void anEndpointThatAcceptsAndNeverAnswersIsGivenUpAndTriedAgain() {
+  void timesOutAndRetriesAnEndpointThatAcceptsButNeverResponds() {
     try (ScriptedServer server = answering();
         TcpProxy bridge = TcpProxy.to("127.0.0.1", server.port())) {
       bridge.blackhole();
@@ -102,7 +102,7 @@ class ReconnectTest {
   }
 
   @Test
-  void aDisconnectionIsToldOnceHoweverItsReasonAlternatesAndAgainWhenItsCodeChanges() {
+  void repeatsADisconnectedEventIfItsCodeChangesButNotIfOnlyItsReasonChanges() {
     try (ScriptedServer server = answering();
         HostileServer closing = HostileServer.closing();
         HostileServer foreign = HostileServer.plainHttp();
@@ -182,7 +182,7 @@ class ReconnectTest {
   }
 
   @Test
-  void refusedEndpointsChangeNothing() {
+  void anInvalidReplacementListIsRejectedAndTheOldEndpointsStillWork() {
     try (ScriptedServer server = answering();
         Connection connection = connect(server.endpoint())) {
       assertThatThrownBy(() -> connection.replaceEndpoints(List.of("https://127.0.0.1:1")))
@@ -197,7 +197,7 @@ class ReconnectTest {
 
   @Test
   @Measured
-  void buildingNeverWaits() {
+  void buildDoesNotWaitForUnreachableEndpoints() {
     try (HostileServer silent = HostileServer.silent();
         ScriptedServer stopped = ScriptedServer.start()) {
       stopped.stop();

@@ -35,7 +35,7 @@ class RefusedStreamTest {
 
   @ParameterizedTest
   @EnumSource(names = {"RESET", "GO_AWAY"})
-  void soIsACallThatMayOnlyUseOneEndpoint(RefusingServer.Refusal refusal) {
+  void aPinnedWriteThatTheServerDidNotProcessIsRetried(RefusingServer.Refusal refusal) {
     try (var server = new RefusingServer(refusal, 1);
         var connection = Connection.builder().endpoints(server.endpoint()).build()) {
       put(Calls.over(connection).at(Endpoint.parse(server.endpoint())));
@@ -46,7 +46,7 @@ class RefusedStreamTest {
 
   @ParameterizedTest
   @EnumSource(names = {"CANCEL", "GO_AWAY_WITH_ERROR"})
-  void aWriteThatMayHaveBeenProcessedIsNot(RefusingServer.Refusal refusal) {
+  void aWriteThatMayHaveBeenProcessedIsNotRetried(RefusingServer.Refusal refusal) {
     try (var server = new RefusingServer(refusal, 1);
         var connection = Connection.builder().endpoints(server.endpoint()).build()) {
       assertThatThrownBy(() -> put(Calls.over(connection)))
@@ -63,7 +63,7 @@ class RefusedStreamTest {
         "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM",
         "Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR"
       })
-  void theSameTextFromAServerProvesNothing(String text) {
+  void aWriteIsNotRetriedIfOnlyTheServersErrorTextMentionsARefusedStream(String text) {
     try (var server = ScriptedServer.start();
         var connection = Connection.builder().endpoints(server.endpoint()).build()) {
       server.on(

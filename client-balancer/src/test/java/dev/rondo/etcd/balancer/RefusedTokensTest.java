@@ -63,7 +63,7 @@ class RefusedTokensTest {
   }
 
   @Test
-  void aReadNamesTheRefusalsThatTookMostOfItsTime() {
+  void aReadReportsAnInvalidTokenIfRejectionsUsedMostOfItsTimeout() {
     EtcdException failure = failure(GET, RangeRequest.getDefaultInstance(), MANY);
 
     assertThat(failure.code()).isEqualTo(Code.INVALID_AUTH_TOKEN);
@@ -71,7 +71,7 @@ class RefusedTokensTest {
   }
 
   @Test
-  void anAttemptThatIsTooLateToBeSentDoesNotBlameTheLeader() {
+  void reportsAnInvalidTokenIfTheLastAttemptExpiresBeforeItIsSent() {
     tuning.interceptor(new TooLateAfterTwoAttempts());
 
     EtcdException failure = failure(GET, RangeRequest.getDefaultInstance(), MANY);
@@ -81,7 +81,7 @@ class RefusedTokensTest {
   }
 
   @Test
-  void theEndOfOneOldTokenIsNotTheReason() {
+  void aReadReportsATimeoutIfItsTokenWasRejectedOnlyOnce() {
     EtcdException failure = failure(GET, RangeRequest.getDefaultInstance(), 1);
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);

@@ -129,7 +129,7 @@ class RetryTest {
     "UNKNOWN, context deadline exceeded",
     "UNAVAILABLE, anything the transport says"
   })
-  void readsGoOnToTheNextEndpoint(Status.Code code, String text) {
+  void readsFailOverToTheNextEndpointAfterATransientError(Status.Code code, String text) {
     fail(2, code.toStatus().withDescription(text));
 
     get();
@@ -145,7 +145,7 @@ class RetryTest {
     "FAILED_PRECONDITION, etcdserver: not leader",
     "UNKNOWN, raft proposal dropped"
   })
-  void writesThatWereRefusedBeforeBeingProposedGoOnToo(Status.Code code, String text) {
+  void writesRejectedBeforeBeingProposedFailOverToTheNextEndpoint(Status.Code code, String text) {
     fail(2, code.toStatus().withDescription(text));
 
     put();
@@ -177,7 +177,7 @@ class RetryTest {
   }
 
   @Test
-  void writesThatTheCallerCallsIdempotentAreRepeated() {
+  void writesMarkedIdempotentAreRetried() {
     fail(1, Status.UNAVAILABLE.withDescription("etcdserver: request timed out"));
     Calls calls = Calls.over(connection);
 
@@ -187,7 +187,7 @@ class RetryTest {
   }
 
   @Test
-  void anIdempotentWriteThatEndsBadlyStillSaysThatItMayHaveBeenApplied() {
+  void anIdempotentWriteKeepsItsUnknownOutcomeIfTheRetryIsRejected() {
     AtomicInteger calls = new AtomicInteger();
     for (ScriptedServer server : servers) {
       server.on(
@@ -219,7 +219,8 @@ class RetryTest {
     "UNKNOWN, a text that nobody knows, UNKNOWN",
     "UNIMPLEMENTED, unknown service, UNIMPLEMENTED"
   })
-  void anythingElseFailsAtOnceWithItsCodeAndText(Status.Code code, String text, Code expected) {
+  void aNonRetryableErrorFailsAReadAtOnceWithItsCodeAndText(
+      Status.Code code, String text, Code expected) {
     fail(1, code.toStatus().withDescription(text));
 
     var thrown = catchThrowableOfType(EtcdException.class, this::get);
@@ -231,7 +232,7 @@ class RetryTest {
   }
 
   @Test
-  void laterLapsWaitAndVisitEveryEndpointAgain() {
+  void eachRoundOfRetriesTriesEveryEndpointOnce() {
     fail(7, Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
 
     get();
@@ -243,7 +244,7 @@ class RetryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 5})
-  void aCallBeginsAtTheNextEndpointHoweverOftenTheOneBeforeWasRepeated(int failures) {
+  void aCallStartsAtTheNextEndpointRegardlessOfThePreviousCallsRetries(int failures) {
     for (int i = 0; i < 3; i++) {
       fail(failures, Status.UNAVAILABLE.withDescription("etcdserver: leader changed"));
       get();
@@ -255,7 +256,7 @@ class RetryTest {
   }
 
   @Test
-  void whatOneEndpointRefusesIsSharedByTheOthers() {
+  void readsThatOneEndpointRejectsAreSpreadOverTheOtherEndpoints() {
     fail(0, Status.OK);
     servers
         .get(0)
@@ -291,7 +292,7 @@ class RetryTest {
   }
 
   @Test
-  void aReadThatWasRefusedMostOfTheTimeSaysSoEvenIfItsLastAttemptGetsNoAnswer() {
+  void aReadReportsTheErrorThatUsedMostOfItsTimeoutEvenIfTheLastAttemptHangs() {
     Duration timeout = Duration.ofSeconds(1);
     long silentFrom = System.nanoTime() + timeout.toNanos() * 6 / 10;
     for (ScriptedServer server : servers) {
@@ -337,7 +338,7 @@ class RetryTest {
   }
 
   @Test
-  void aChangeThatMayBeRepeatedTellsThatAnEarlierAttemptMayHaveBeenApplied() {
+  void aRetriedLeaseGrantReportsThatAnEarlierAttemptMayHaveBeenApplied() {
     Rpc<LeaseGrantRequest, LeaseGrantResponse> grant = Rpcs.Lease.GRANT.named("grant");
     AtomicInteger calls = new AtomicInteger();
     for (ScriptedServer server : servers) {
@@ -364,7 +365,7 @@ class RetryTest {
   }
 
   @Test
-  void aWriteThatWaitsToBeRepeatedAtTheCloseTellsThatItMayHaveBeenApplied() {
+  void closingDuringTheBackoffOfATimedOutWriteReportsAnUnknownOutcome() {
     fail(Integer.MAX_VALUE, Status.UNAVAILABLE.withDescription("etcdserver: request timed out"));
     Calls calls = Calls.over(connection);
     var write =
@@ -387,7 +388,7 @@ class RetryTest {
   }
 
   @Test
-  void aWriteThatIsBeingRepeatedAtTheCloseTellsThatItMayHaveBeenApplied() {
+  void closingWhileAWriteRetryIsInFlightReportsAnUnknownOutcome() {
     AtomicInteger calls = new AtomicInteger();
     for (ScriptedServer server : servers) {
       server.on(
@@ -442,7 +443,7 @@ class RetryTest {
   }
 
   @Test
-  void theListenerHearsOfRotationAndRetry() {
+  void theListenerReceivesRotatedAndRetriedEvents() {
     fail(1, Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
 
     get();
@@ -472,7 +473,7 @@ class RetryTest {
   }
 
   @Test
-  void aCallThatReachesNobodySaysWhyForEachEndpoint() {
+  void aCallReportsTheErrorOfEachEndpointIfNoneIsReachable() {
     servers.forEach(ScriptedServer::stop);
     await("each endpoint has refused an attempt to reconnect")
         .untilAsserted(
@@ -500,7 +501,7 @@ class RetryTest {
   }
 
   @Test
-  void aCutConnectionMovesReadsAndLeavesWritesUnknown() {
+  void aLostConnectionFailsReadsOverAndGivesWritesAnUnknownOutcome() {
     List<Integer> arrived = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
       int server = i;

@@ -103,7 +103,7 @@ class SecrecyTest {
   }
 
   @Test
-  void aUrlInPlaceOfANameIsRefusedWithoutItsPassword() {
+  void rejectsAUrlInPlaceOfANameWithoutRevealingItsPassword() {
     String url = "https://root:secret@etcd.invalid";
     String hidden = "was \"https://***@etcd.invalid\"";
 
@@ -114,7 +114,7 @@ class SecrecyTest {
   }
 
   @Test
-  void aConnectionWithoutTlsWarnsOnce() {
+  void warnsOnceIfAPasswordIsSentWithoutTls() {
     try (Connection connection =
         Connection.builder().endpoints(servers.urls()).user(USER, PASSWORD).build()) {
       get(connection, new ArrayList<>());
@@ -128,7 +128,7 @@ class SecrecyTest {
   }
 
   @Test
-  void aConnectionWithTlsOverASocketFileOrWithoutAUserDoesNotWarn() {
+  void doesNotWarnAboutPlaintextWithTlsOrAUnixSocketOrNoUser() {
     Connection.builder().endpoints("https://127.0.0.1:1").user(USER, PASSWORD).build().close();
     Connection.builder().endpoints("unix:///nowhere/etcd").user(USER, PASSWORD).build().close();
     Connection.builder().endpoints(servers.urls()).build().close();

@@ -55,7 +55,7 @@ class SocketFileTest {
   }
 
   @Test
-  void aSocketFileThatIsNotThereSaysSo() {
+  void reportsThePathOfAMissingSocketFile() {
     Path file = folder.resolve("nobody.sock");
     try (Connection connection = Connection.builder().endpoints("unix://" + file).build()) {
       assertThatThrownBy(() -> connection.awaitReady(Duration.ofMillis(500)))

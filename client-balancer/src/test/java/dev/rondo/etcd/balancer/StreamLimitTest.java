@@ -177,7 +177,7 @@ class StreamLimitTest {
 
   @Test
   @Measured
-  void aFrozenLeaderIsFoundWhileWritesWaitForItsStreams() {
+  void detectsAFrozenLeaderWhileWritesWaitForAFreeStream() {
     connect(Connection.builder());
     List<CompletableFuture<PutResponse>> puts = putSlowly(calls);
     int sent = leader.received(KVGrpc.getPutMethod()).size();
@@ -254,7 +254,7 @@ class StreamLimitTest {
   }
 
   @Test
-  void callsThatAreCancelledLeaveTheirPlacesToOthers() {
+  void cancelledCallsFreeTheirStreamsForOtherCalls() {
     connect();
     List<CompletableFuture<PutResponse>> puts = putSlowly(calls);
     puts.forEach(put -> put.cancel(false));

@@ -100,7 +100,7 @@ class StreamTest {
   }
 
   @Test
-  void cancellingReachesTheServerAndIsHeard() {
+  void cancellingNotifiesTheServerAndTheListener() {
     RpcStream<LeaseKeepAliveRequest> stream = open(Calls.over(connection));
     stream.request(1);
     stream.send(renewal(1));
@@ -115,7 +115,7 @@ class StreamTest {
   }
 
   @Test
-  void aStreamEndsWithItsServerAndSaysWhereItWas() {
+  void aStreamFailsAndReportsItsEndpointWhenTheServerStops() {
     RpcStream<LeaseKeepAliveRequest> stream = open(Calls.over(connection));
     stream.request(1);
     stream.send(renewal(1));
@@ -130,7 +130,7 @@ class StreamTest {
   }
 
   @Test
-  void aStreamThatTheServerEndsInGoodOrderEndsWithoutAFailure() {
+  void aStreamThatTheServerCompletesEndsWithoutAFailure() {
     RpcStream<LeaseKeepAliveRequest> stream = open(Calls.over(connection));
     stream.request(1);
     stream.send(renewal(1));
@@ -142,7 +142,7 @@ class StreamTest {
   }
 
   @Test
-  void aStreamLeavesAnEndpointThatIsTakenOutOfTheList() {
+  void aStreamFailsWhenItsEndpointIsRemovedFromTheList() {
     RpcStream<LeaseKeepAliveRequest> stream = open(Calls.over(connection));
     stream.request(1);
     stream.send(renewal(1));
@@ -164,7 +164,7 @@ class StreamTest {
   }
 
   @Test
-  void aStreamPassesOverTheEndpointsThatItShallAvoid() {
+  void aNewStreamSkipsAvoidedMembers() {
     RpcStream<LeaseKeepAliveRequest> first = open(Calls.over(connection));
     await().until(() -> first.member().isPresent());
     MemberKey avoided = first.member().orElseThrow();

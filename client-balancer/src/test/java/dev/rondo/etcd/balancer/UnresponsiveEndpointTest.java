@@ -162,7 +162,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   @Measured
-  void aReadLeavesABlackHole() {
+  void aReadFailsOverFromABlackholedEndpoint() {
     Calls calls = connect(first, second);
     untilTheNextGoesToTheFirst(calls);
     first.proxy().blackhole();
@@ -242,7 +242,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
-  void aCallThatTakesLongDoesNotMakeItsEndpointSilent() {
+  void aSlowCallDoesNotDisconnectAnEndpointThatAnswersProbes() {
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     Calls calls = connect(first, second);
     CompletableFuture<PutResponse> slow = put(calls.at(Endpoint.parse(first.endpoint())));
@@ -260,7 +260,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   @Measured
-  void aReadThatOnlyOneMemberDoesNotAnswerMovesOn() {
+  void aReadFailsOverIfOnlyItsMemberDoesNotAnswerReads() {
     first.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     Calls calls = connect(first, second);
 
@@ -293,7 +293,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
-  void aReadThatNoMemberAnswersStaysWhereItIs() {
+  void aReadDoesNotFailOverIfNoMemberAnswersReads() {
     for (ScriptedServer server : servers) {
       server.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     }
@@ -311,7 +311,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aWriteAtTheOnlyEndpointOutlastsItsDisconnect() {
+  void aWriteToTheOnlyEndpointSurvivesWhenThatEndpointIsMarkedDisconnected() {
     Calls calls = connect(patient().liveness(Duration.ofMillis(100), Duration.ofSeconds(2)), first);
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     first.proxy().blackhole();
@@ -382,7 +382,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   @Measured
-  void anEndpointThatSaysGoAwayUnderAQuietStreamIsConnectedAgainAtOnce() {
+  void reconnectsAtOnceAfterAGoAwayWhileAnIdleStreamIsOpen() {
 
     Calls calls = connect(first, second);
 
@@ -419,7 +419,7 @@ class UnresponsiveEndpointTest {
 
   /** As while a member is defragmented: it responds to nobody until that is done. */
   @Test
-  void aBlockingRequestKeepsCallsOnItsMemberButNoStream() {
+  void aMemberBusyWithABlockingRequestKeepsItsCallsButLosesItsStreams() {
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     Calls calls = connect(first, second);
     Calls pinned = calls.at(Endpoint.parse(first.endpoint()));
@@ -502,7 +502,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
-  void theTimesAreChecked() {
+  void livenessRejectsDurationsOutOfBounds() {
     assertThatThrownBy(
             () -> Connection.builder().liveness(Duration.ofMillis(99), Duration.ofSeconds(1)))
         .isInstanceOf(IllegalArgumentException.class)
@@ -516,7 +516,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   @SuppressWarnings("deprecation")
-  void keepAliveIsTheSameSetting() {
+  void theDeprecatedKeepAliveValidatesItsArgumentsLikeLiveness() {
     assertThatThrownBy(() -> Connection.builder().keepAlive(Duration.ofSeconds(1), Duration.ZERO))
         .hasMessage("probe must be between 100 ms and 1 h, but was 0 s");
   }

@@ -171,7 +171,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void aChangeFollowsALinearizableReadEvenIfThatFails() {
+  void addSendsALinearizableReadFirstAndProceedsEvenIfTheReadFails() {
     var read = new CompletableFuture<RangeResponse>();
     calls.on(KVGrpc.getRangeMethod(), (endpoint, request) -> read);
     replyToAdd();
@@ -207,7 +207,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void refusesToSendWhatNamesNoMember() {
+  void rejectsMemberIdNoneWithoutSendingARequest() {
     for (Runnable call :
         List.<Runnable>of(
             () -> cluster.promote(MemberId.NONE),
@@ -221,7 +221,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void refusesToSendPeerUrlsOfAnotherForm() {
+  void rejectsInvalidOrMissingPeerUrlsWithoutSendingARequest() {
     assertThatIllegalArgumentException().isThrownBy(() -> cluster.add(URI.create("http://a")));
     assertThatIllegalArgumentException().isThrownBy(cluster::addLearner);
     assertThatIllegalArgumentException().isThrownBy(() -> cluster.async().update(ID));

@@ -33,7 +33,7 @@ class LearnerBugsTest {
     "4.5.1, false, false",
     "'', false, false"
   })
-  void oneMemberWithAnAffectedVersionIsEnough(
+  void detectsALearnerBugIfAnyMemberRunsAnAffectedVersion(
       String version, boolean hidesLearners, boolean losesPromotions) {
     List<String> versions = List.of(FIXED, version);
 

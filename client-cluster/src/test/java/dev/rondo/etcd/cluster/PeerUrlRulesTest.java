@@ -18,12 +18,12 @@ class PeerUrlRulesTest {
         "http://etcd_1:1",
         "https://[2001:db8::1]:2380"
       })
-  void takesHostAndPortUnderBothSchemes(String url) {
+  void acceptsHttpAndHttpsUrlsWithHostAndPort(String url) {
     assertThat(PeerUrlRules.checked(URI.create(url))).containsExactly(url);
   }
 
   @Test
-  void wantsAtLeastOne() {
+  void requiresAtLeastOnePeerUrl() {
     assertThatIllegalArgumentException()
         .isThrownBy(PeerUrlRules::checked)
         .withMessage("at least one peer URL is required");
@@ -43,7 +43,7 @@ class PeerUrlRulesTest {
         "http:///2380",
         "http://2001:db8::1:2380"
       })
-  void saysWhichFormIsAllowedAndWhatWasSeen(String url) {
+  void rejectsAMalformedUrlAndReportsTheExpectedForm(String url) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(new URI(url)))
         .withMessage("a peer URL must have the form http(s)://host:port, but was \"" + url + '"');
@@ -51,7 +51,7 @@ class PeerUrlRulesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/", "/peers", "?a=b", "#a"})
-  void refusesWhatFollowsThePort(String rest) {
+  void rejectsAPathQueryOrFragment(String rest) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(URI.create("http://10.0.0.1:2380" + rest)))
         .withMessage(
@@ -67,7 +67,7 @@ class PeerUrlRulesTest {
         "http://secret@10.0.0.1:2380",
         "http://me:top/secret@10.0.0.1:2380"
       })
-  void refusesUserInfoWithoutRepeatingIt(String url) {
+  void rejectsUserInfoWithoutRevealingIt(String url) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(URI.create(url)))
         .withMessage(
@@ -82,7 +82,7 @@ class PeerUrlRulesTest {
     "http://[fe80::1%25]:1, http://[fe80::1%2525]:1",
     "http://%5Bfe80::1%25br-0%5D:1, http://[fe80::1%25br-0]:1"
   })
-  void writesZonesAsEtcdDoesAndRecognizesThemInItsList(URI given, String sent) {
+  void encodesIpv6ZonesAsEtcdDoesAndMatchesThemInTheMemberList(URI given, String sent) {
     assertThat(PeerUrlRules.checked(given)).containsExactly(sent);
     assertThat(PeerUrlRules.asListed(given)).isEqualTo(PeerUrlRules.parse(sent));
   }

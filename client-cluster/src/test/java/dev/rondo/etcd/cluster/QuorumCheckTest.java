@@ -79,14 +79,14 @@ class QuorumCheckTest {
   }
 
   @Test
-  void aPermissionThatEtcdDeniesConfirmsTheQuorum() {
+  void permissionDeniedFromEtcdConfirmsTheQuorum() {
     denyReads("etcdserver: permission denied");
 
     assertThat(client.checkQuorum(TIMEOUT).failure()).isEmpty();
   }
 
   @Test
-  void aPermissionThatAProxyDeniesConfirmsNothing() {
+  void permissionDeniedFromAProxyFailsTheCheck() {
     denyReads("RBAC: access denied");
 
     assertThat(client.checkQuorum(TIMEOUT).failure().map(EtcdException::code))

@@ -25,7 +25,7 @@ class CloseTimesTest extends TwoProcesses {
   }
 
   @Test
-  void withoutAQuorumMembersWaitOnlyAsLongAsTheirLeasesLive() {
+  void withoutAQuorumClosingGroupMembersWaitsAtMostAboutOneTtl() {
     Group group = first.group("workers", ofSeconds(10));
     List<GroupMember> members = Stream.of("a", "b", "c").map(name -> group.join(name, "")).toList();
     cluster.followers().forEach(SimulatedMember::kill);

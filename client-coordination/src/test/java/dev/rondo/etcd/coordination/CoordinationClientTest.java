@@ -40,7 +40,7 @@ class CoordinationClientTest {
   }
 
   @Test
-  void aLockEndsWithItsTimeoutWhileNoMemberCanBeReached() {
+  void acquireTimesOutWhileNoMemberIsReachable() {
     EtcdException failure =
         catchThrowableOfType(
             EtcdException.class, () -> coordination.lock("a").acquire(Duration.ofMillis(100)));
@@ -50,7 +50,7 @@ class CoordinationClientTest {
   }
 
   @Test
-  void theQueueOfANameHasTheKeysOfItsContendersOnly() {
+  void aLockQueueContainsOnlyItsOwnContenderKeys() {
     QueueRole role = new QueueRole("lock", "a", 1, false, Bytes.EMPTY);
 
     List<KeyValue> queue =

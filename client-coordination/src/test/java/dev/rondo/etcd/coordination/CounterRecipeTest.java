@@ -30,7 +30,7 @@ class CounterRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void processesThatTakeBlocksGetNoNumberTwice() {
+  void processesThatReserveBlocksGetNoDuplicateNumbers() {
     Counter one = first.counter("a");
     Counter other = second.counter("a");
 
@@ -45,7 +45,7 @@ class CounterRecipeTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(strings = {"250\n", "\uFEFF 250 \r\n"})
-  void goesOnFromANumberThatAToolHasWritten(String text) {
+  void continuesFromAnExternallyWrittenNumberWithWhitespace(String text) {
     Counter counter = first.counter("a");
     counter.next();
 

@@ -35,7 +35,7 @@ class DerivedClientsTest extends TwoProcesses {
   }
 
   @Test
-  void theLeasesOfManyTimesToLiveEndWhenTheyAreIdle() {
+  void idleLeasesWithManyDifferentTtlsAllExpire() {
     for (int seconds = 5; seconds <= 50; seconds++) {
       first.withTtl(ofSeconds(seconds)).lock("a").acquire(FOREVER).close();
     }
@@ -46,7 +46,7 @@ class DerivedClientsTest extends TwoProcesses {
   }
 
   @Test
-  void theLeasesOfClientsThatWereMadeForOneLockEndWhenTheyAreIdle() {
+  void idleLeasesOfSingleUseClientsExpire() {
     Connection connection = cluster.connect();
     for (int i = 0; i < 20; i++) {
       CoordinationClient.over(connection).lock("a").acquire(FOREVER).close();
@@ -58,7 +58,7 @@ class DerivedClientsTest extends TwoProcesses {
   }
 
   @Test
-  void aSessionStaysWhileALockIsHeldOrWaitedFor() {
+  void aSessionStaysAliveWhileALockIsHeldOrAwaited() {
     HeldLock held = first.lock("a").acquire(FOREVER);
     var waiting = queueFor(second.lock("a"));
 
@@ -70,7 +70,7 @@ class DerivedClientsTest extends TwoProcesses {
   }
 
   @Test
-  void aSessionThatIsUsedNowAndThenStays() {
+  void anOccasionallyUsedSessionKeepsItsLease() {
     first.lock("a").acquire(FOREVER).close();
     List<Long> before = cluster.consensus().leaseIds();
 
@@ -124,7 +124,7 @@ class DerivedClientsTest extends TwoProcesses {
   }
 
   @Test
-  void aGroupRefusesItsTimeToLiveBeforeItOpensAWatch() {
+  void aGroupRejectsAnInvalidTtlBeforeOpeningAWatch() {
     assertThatIllegalArgumentException().isThrownBy(() -> first.group("a", Duration.ZERO));
     assertThatIllegalArgumentException().isThrownBy(() -> first.async().group("a", Duration.ZERO));
 
@@ -133,7 +133,7 @@ class DerivedClientsTest extends TwoProcesses {
   }
 
   @Test
-  void clientsForKeysAndLeasesShareWhatTheirConnectionHas() {
+  void derivedKvAndLeaseClientsLeaveOnlyOneLeasePerConnection() {
     Connection connection = cluster.connect();
 
     for (int i = 0; i < 50; i++) {

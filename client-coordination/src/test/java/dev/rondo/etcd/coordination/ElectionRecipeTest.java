@@ -45,7 +45,7 @@ class ElectionRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void theNextCandidateLeadsWithinTheTimeToLiveOfALeaderThatIsCutOff() {
+  void theNextCandidateLeadsAboutOneTtlAfterTheLeaderIsPartitioned() {
     List<String> seen = new ArrayList<>();
     Leadership leadership = first.election("a").campaign("first", FOREVER);
     second.election("a").observe(leader -> seen.add(leader.orElseThrow().value().utf8()));
@@ -86,8 +86,7 @@ class ElectionRecipeTest extends TwoProcesses {
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "SLOT_LOST"})
-  void aCandidateStandsAgainAfterAFutureHasFailedWithAnErrorThatMayPass(Code code)
-      throws Exception {
+  void aCandidateCampaignsAgainAfterAWrappedTransientError(Code code) throws Exception {
     List<Long> tokens = new ArrayList<>();
     LeaderTask<Exception> task =
         leadership -> {
@@ -111,7 +110,7 @@ class ElectionRecipeTest extends TwoProcesses {
 
   @ParameterizedTest
   @MethodSource("lastingErrors")
-  void aCandidateResignsAndThrowsAnErrorThatWillNotPass(EtcdException error) {
+  void aCandidateResignsAndRethrowsAPermanentError(EtcdException error) {
     List<Long> tokens = new ArrayList<>();
     LeaderTask<EtcdException> task =
         leadership -> {
@@ -126,7 +125,7 @@ class ElectionRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aLeaderCannotWaitForItsOwnThread() {
+  void stopAndJoinRejectsTheCallingThread() {
     Leadership leadership = first.election("a").campaign("first", FOREVER);
 
     assertThatThrownBy(() -> leadership.stopAndJoin(Thread.currentThread(), () -> {}))

@@ -75,7 +75,7 @@ class FencedLockTest extends TwoProcesses {
   }
 
   @Test
-  void lockOutlastsAnOutageThatEndsItsSession() {
+  void lockKeepsWaitingThroughAnOutageThatEndsItsSession() {
     HeldLock other = second.lock("a").acquire(FOREVER);
     process.after(ofSeconds(1), () -> cluster.members().forEach(SimulatedMember::kill));
     process.after(ofMinutes(2), () -> cluster.members().forEach(SimulatedMember::heal));
@@ -88,7 +88,7 @@ class FencedLockTest extends TwoProcesses {
   }
 
   @Test
-  void lockThrowsIfWaitingDoesNotHelp() {
+  void lockThrowsIfItsExplicitSessionIsClosed() {
     Session session = first.session(TTL);
     session.close();
 
@@ -111,7 +111,7 @@ class FencedLockTest extends TwoProcesses {
   }
 
   @Test
-  void tryLockKeepsItsLimitIfItsSessionEndsInAnOutage() {
+  void tryLockStillTimesOutIfItsSessionEndsInAnOutage() {
     lock.lock();
     lock.unlock();
     cutOffFirst();
@@ -126,7 +126,7 @@ class FencedLockTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, 0, Long.MAX_VALUE})
-  void tryLockTakesAnyTime(long days) throws InterruptedException {
+  void tryLockAcceptsExtremeTimeouts(long days) throws InterruptedException {
     assertThat(lock.tryLock(days, DAYS)).isTrue();
   }
 

@@ -36,7 +36,7 @@ class GroupRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aMemberThatIsCutOffIsGoneAfterItsTimeToLiveAndReturnsByItself() {
+  void aPartitionedMemberIsRemovedAfterItsTtlAndRejoinsAutomatically() {
     cutOffFirst();
     Duration untilGone = cluster.runUntil("it is gone", () -> seen.members().isEmpty());
     process.links().forEach(NetworkLink::heal);
@@ -48,7 +48,7 @@ class GroupRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void nobodyIsMissingWhileAnotherLeaderOfTheClusterIsElected() {
+  void membershipIsUnchangedDuringAnEtcdElection() {
     List<Map<String, String>> told = new ArrayList<>();
     seen.onChange(told::add);
 
@@ -72,7 +72,7 @@ class GroupRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aMemberWhoseKeyWasEditedReturnsWhenThatIsDeleted() {
+  void aMemberRejoinsWhenItsOverwrittenKeyIsDeleted() {
     kv.put("a/first", "edited");
     cluster.advance(MOMENT);
     assertThat(seen.members()).isEmpty();
@@ -85,7 +85,7 @@ class GroupRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aKeyWithoutANameIsNoMemberButANameMayHaveSlashes() {
+  void ignoresAKeyWithAnEmptyNameButAllowsSlashesInNames() {
     kv.put("a/", "", put -> put.ttl(FOREVER));
     seen.join("http://eu/second/", "there");
     cluster.advance(MOMENT);
@@ -94,7 +94,7 @@ class GroupRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void warnsOnceOfAKeyThatIsNoMemberAndAgainAfterItWasGone() {
+  void warnsOnceAboutANonMemberKeyAndAgainIfItIsRecreated() {
     seen.onChange(members -> {});
 
     for (int warnings = 1; warnings <= 2; warnings++) {

@@ -25,7 +25,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void anExclusiveLockHasItsHolderButNotThoseWhoWait() {
+  void anExclusiveLockListsItsHolderButNotItsWaiters() {
     Lock seen = second.lock("a");
     assertThat(seen.holders()).isEmpty();
     HeldLock held = as("host-1").lock("a").acquire(FOREVER);
@@ -44,7 +44,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void readersHoldUpToTheFirstWriterThatWaits() {
+  void listsOnlyTheReadersAheadOfTheFirstWaitingWriter() {
     HeldLock one = as("r1").readLock("a").acquire(FOREVER);
     HeldLock two = as("r2").readLock("a").acquire(FOREVER);
     var writer = queueFor(as("w").lock("a"));
@@ -59,7 +59,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void aSemaphoreHasAsManyHoldersAsItsUsersHavePermits() {
+  void aSemaphoreListsHoldersByTheirPermitCountNotTheCallers() {
     as("one").semaphore("a", 2).acquire(FOREVER);
     first.semaphore("a", 2).acquire(FOREVER);
     var unused = queueFor(as("three").semaphore("a", 2));
@@ -69,7 +69,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void aNameLeavesTheValueOfASemaphoreAsEarlierVersionsCompareIt() {
+  void aHolderNameDoesNotChangeTheStoredSemaphoreValue() {
     as("one").semaphore("a", 2).acquire(FOREVER);
 
     LockHolder holder = second.semaphore("a", 2).holders().get(0);
@@ -78,7 +78,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void aSemaphoreNamesBothNumbersOfPermitsIfTheyDiffer() {
+  void aPermitMismatchErrorReportsBothPermitCounts() {
     first.semaphore("a", 3).acquire(FOREVER);
 
     assertThatThrownBy(() -> second.semaphore("a", 5).acquire(FOREVER))
@@ -86,7 +86,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void aHolderInGoHasNoNameAndOtherKeysAreNoHolders() {
+  void listsAGoClientHolderWithoutANameAndIgnoresUnrelatedKeys() {
     LeaseId lease = LeaseClient.over(cluster.connect()).grant(FOREVER).id();
     kv.put("a/data", "");
     as("of a longer name").lock("a/b").acquire(FOREVER);
@@ -96,7 +96,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void theNameStaysWithDerivedClientsAndReentrantLocks() {
+  void derivedClientsAndReentrantLocksInheritTheHolderName() {
     String name = "jörg@10.0.0.7:8080 -1@";
 
     as(name).namespace("n/").withTtl(TTL).with(call -> {}).reentrantLock("a").lock();
@@ -105,7 +105,7 @@ class LockHoldersTest extends TwoProcesses {
   }
 
   @Test
-  void aTimeoutShowsTheNameOfTheOneThatItWaitedFor() {
+  void aTimeoutMessageIncludesTheHolderName() {
     as("host-1").lock("a").acquire(FOREVER);
 
     assertThatThrownBy(() -> second.lock("a").acquire(ofSeconds(1)))

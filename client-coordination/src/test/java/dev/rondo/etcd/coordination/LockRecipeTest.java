@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests on simulated time who holds a lock, and when. */
 class LockRecipeTest extends TwoProcesses {
   @Test
-  void contendersHoldInTheOrderInWhichTheyCameWithRisingTokens() {
+  void contendersAcquireInArrivalOrderWithIncreasingTokens() {
     List<CompletableFuture<HeldLock>> queue =
         Stream.of(first, second, first, second).map(client -> queueFor(client.lock("a"))).toList();
     List<Long> tokens = new ArrayList<>();
@@ -56,7 +56,7 @@ class LockRecipeTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 5, 7})
-  void aLockIsAcquiredAfterAnOutageThatIsAsLongAsItsSession(int seconds) {
+  void aLockIsAcquiredAfterAnOutageAsLongAsTheSessionTtl(int seconds) {
     process.links().forEach(NetworkLink::block);
     process.after(ofSeconds(seconds), () -> process.links().forEach(NetworkLink::heal));
 
@@ -67,7 +67,7 @@ class LockRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aHolderThatIsCutOffHearsOfItsLossATenthOfItsTimeBeforeTheNextOneHolds() {
+  void aPartitionedHolderIsNotifiedATenthOfTheTtlBeforeTheNextHolderAcquires() {
     HeldLock held = first.lock("a").acquire(FOREVER);
     CompletableFuture<Void> lost = new CompletableFuture<>();
     held.onLoss(() -> lost.complete(null));
@@ -83,7 +83,7 @@ class LockRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aHolderThatWasPausedForLongKnowsOfItsLossAtOnceAndWritesNothing() {
+  void afterALongProcessPauseIsHeldIsFalseAndGuardedWritesFail() {
     HeldLock held = first.lock("a").acquire(FOREVER);
     process.pause();
     second.lock("a").acquire(FOREVER).kv().put("guarded", "second");
@@ -133,7 +133,7 @@ class LockRecipeTest extends TwoProcesses {
   }
 
   @Test
-  void aSemaphoreAdmitsTheNextWhicheverHolderLeaves() {
+  void aSemaphoreAdmitsTheNextWaiterEvenIfTheNewestHolderReleasesFirst() {
     first.semaphore("a", 2).acquire(MOMENT);
     HeldLock later = second.semaphore("a", 2).acquire(MOMENT);
     CompletableFuture<HeldLock> third = queueFor(first.semaphore("a", 2));
@@ -149,7 +149,7 @@ class LockRecipeTest extends TwoProcesses {
 
   /** A key that is put again keeps its create revision, as one does that a restore brings back. */
   @Test
-  void aKeyThatWasReleasedLongAgoIsDeletedAndIsNoSignOfACopy() {
+  void aLongReleasedKeyThatReappearsIsDeletedWithoutEndingTheSession() {
     Session session = first.session(TTL);
     HeldLock held = first.with(session).lock("a").acquire(FOREVER);
     String old = "old-" + kv.get(KeyRange.prefix("a/")).kvs().get(0).key().utf8();

@@ -28,7 +28,7 @@ class LostLeadershipTest extends TwoProcesses {
   }
 
   @Test
-  void namesADeletedKey() {
+  void reportsADeletedKeyAsTheCause() {
     assertLoss(
         () -> {
           var unused = kv.async().delete(KeyRange.prefix("a/"));
@@ -37,19 +37,19 @@ class LostLeadershipTest extends TwoProcesses {
   }
 
   @Test
-  void namesAnOutage() {
+  void reportsAnOutageAsTheCause() {
     assertLoss(
         () -> cluster.members().forEach(SimulatedMember::kill),
         "its lease was not renewed in time: no endpoint");
   }
 
   @Test
-  void namesAClosedClient() {
+  void reportsAClosedClientAsTheCause() {
     assertLoss(connection::close, "its session has ended, because the client was closed");
   }
 
   @Test
-  void namesAPause() {
+  void reportsAProcessPauseAsTheCause() {
     assertLoss(
         () -> {
           process.pause();
@@ -60,7 +60,7 @@ class LostLeadershipTest extends TwoProcesses {
   }
 
   @Test
-  void aListenerThatMeetsTheLossLeavesNoStackTrace() {
+  void aListenerThatUsesTheLostLeadershipIsLoggedWithoutAStackTrace() {
     Leadership leadership = first.election("a").campaign("first", FOREVER);
     leadership.onLoss(leadership::kv);
 

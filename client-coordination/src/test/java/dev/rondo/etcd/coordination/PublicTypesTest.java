@@ -47,7 +47,7 @@ class PublicTypesTest extends TwoProcesses {
   }
 
   @Test
-  void eachTypePrintsWhatItIsButNoValue() {
+  void toStringDescribesEachTypeButOmitsValues() {
     assertThat(oneOfEach())
         .map(Object::toString)
         .allMatch(text -> text.matches("[A-Za-z]+\\[.+]"))
@@ -64,7 +64,7 @@ class PublicTypesTest extends TwoProcesses {
   }
 
   @Test
-  void eachMethodNamesANullArgumentBeforeItOpensAnything() {
+  void eachMethodRejectsANullArgumentByNameWithoutSideEffects() {
     List<Object> receivers = oneOfEach();
     cluster.advance(MOMENT);
     long revision = cluster.history().current().revision();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RestoredCounterTest {
   @Test
-  void anAdditionKeepsWhatOthersHaveAddedAtARevisionThatIsUsedAgain() {
+  void addKeepsAnotherClientsUpdateAtARevisionReusedAfterARestore() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       Counter ours = CoordinationClient.over(cluster.connect()).counter("orders");
       Counter theirs = CoordinationClient.over(cluster.connect()).counter("orders");

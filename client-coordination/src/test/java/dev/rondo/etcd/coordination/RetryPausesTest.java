@@ -30,7 +30,7 @@ class RetryPausesTest extends TwoProcesses {
       CoordinationClient.over(cluster.connect(process, Connection.builder().grpc(tuning)));
 
   @Test
-  void aContenderPausesAfterUnknownOutcomes() {
+  void aLockContenderBacksOffAfterUnknownOutcomes() {
     process.after(FAULT, () -> isFailing = false);
 
     client.lock("a").acquire(FOREVER);
@@ -39,7 +39,7 @@ class RetryPausesTest extends TwoProcesses {
   }
 
   @Test
-  void aCounterPausesAfterUnknownOutcomes() {
+  void aCounterBacksOffAfterUnknownOutcomes() {
     process.after(FAULT, () -> isFailing = false);
 
     client.counter("a").next(10);

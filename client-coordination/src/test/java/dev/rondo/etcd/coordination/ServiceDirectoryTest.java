@@ -56,7 +56,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void splitsTheRootByService() {
+  void groupsInstancesByService() {
     register("orders", "b", "a");
     register("orders/v2", "c");
     register("say \"grüß\"", "it's\n");
@@ -69,7 +69,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void aServiceIsAGroupAlsoInANamespace() {
+  void aNamespacedServiceAndAGroupWithTheSamePrefixShareMembers() {
     Group group = first.group("tenant/orders");
     var registry = second.namespace("tenant/").registry("", Codec.utf8());
     var all = registry.directory();
@@ -82,7 +82,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void aListenerHearsOfItsOwnServiceUntilItIsRemoved() {
+  void aListenerReceivesOnlyItsOwnServiceUntilItIsRemoved() {
     List<Set<String>> lists = new ArrayList<>();
     Subscription subscription =
         directory.onChange("orders", instances -> lists.add(instances.keySet()));
@@ -96,7 +96,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void aListenerOfTheNamesHearsOnlyOfFirstAndLastInstances() {
+  void onServicesChangeFiresOnlyWhenAServiceAppearsOrDisappears() {
     List<List<String>> names = new ArrayList<>();
     Subscription subscription = directory.onServicesChange(names::add);
     cluster.advance(ofSeconds(1));
@@ -115,7 +115,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void instancesThatLeaveAreGoneAMomentLaterAndGetNoGrace() {
+  void deregisteredInstancesAreRemovedWithoutAGracePeriod() {
     var instances = register("orders", "a", "b");
     var lists = recordLists("orders");
 
@@ -161,7 +161,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void oneThatIsOpenedWhileEtcdIsDownSaysSoAndLoadsLater() {
+  void aDirectoryOpenedDuringAnOutageReportsNotLoadedAndLoadsLater() {
     kv.put("services/orders/a", "up");
     cluster.members().forEach(SimulatedMember::kill);
     var late = callers.directory("orders");
@@ -203,7 +203,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void instancesThatVanishAtOnceAreKeptForTheGrace() {
+  void instancesThatVanishTogetherAreKeptForTheGracePeriod() {
     var withoutGrace = callers.withGrace(Duration.ZERO).directory();
     register("orders", "a", "b", "left").get(2).close();
     cutOffFirst();
@@ -228,7 +228,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void theFirstInstanceToComeBackDoesNotGetAllRequests() {
+  void theGracePeriodContinuesAfterTheFirstInstanceReturns() {
     callers.register("orders", "quick", "up");
     register("orders", "slow");
     cutOffFirst();
@@ -243,7 +243,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void aNewInstanceEndsTheGrace() {
+  void aNewInstanceEndsTheGracePeriod() {
     register("orders", "a", "b");
     cutOffFirst();
     revokeAllLeases();
@@ -255,7 +255,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void badEntriesAreSkippedWithOneLineEachAndNoValue() {
+  void invalidEntriesAreSkippedAndLoggedOnceWithoutTheirValues() {
     directory.close();
     var ports =
         second
@@ -283,7 +283,7 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void tellsItsEndAndListsNothingAfterIt() {
+  void reportsTheEndedStateAndThrowsOnLookupsAfterClose() {
     Connection connection = cluster.connect();
     var ending =
         CoordinationClient.over(connection).registry("services/", Codec.utf8()).directory();

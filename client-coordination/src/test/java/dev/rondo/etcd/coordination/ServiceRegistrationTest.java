@@ -52,7 +52,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void canBeMadeWhileEtcdIsDown() {
+  void aRegistrationDuringAnOutageIsPendingUntilEtcdReturns() {
     killEtcd();
     var registration = registry.register("orders", "a", "up");
 
@@ -67,7 +67,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void theLatestValueOfAnOutageIsWrittenAfterIt() {
+  void theLatestUpdateDuringAnOutageIsWrittenAfterRecovery() {
     var registration = registered();
     killEtcd();
 
@@ -95,7 +95,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void aLeaveDuringAnOutageDoesNotWaitForTheLeaseToExpireAfterIt() {
+  void closingDuringAnOutageDeregistersAfterRecoveryBeforeTheLeaseExpires() {
     var registration = registered();
     killEtcd();
 
@@ -109,7 +109,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void closeWarnsOnlyIfEtcdHasNotConfirmedTheLeave() {
+  void closeWarnsOnlyIfEtcdHasNotConfirmedTheDeregistration() {
     registered().close();
     var unconfirmed = registered();
     killEtcd();
@@ -120,7 +120,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void oneThatNeverReachedEtcdLeavesAtOnceAndNeverAppears() {
+  void aRegistrationThatNeverReachedEtcdClosesImmediatelyAndIsNotStored() {
     killEtcd();
     var registration = registry.register("orders", "a", "up");
     cluster.advance(MOMENT);
@@ -134,7 +134,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void aListenerHearsOfALostLeaseAndOfTheEnd() {
+  void aStatusListenerSeesLeaseLossRecoveryAndDeregistration() {
     var registration = registered();
     List<State> states = new ArrayList<>();
     registration.onStatusChange(status -> states.add(status.state()));
@@ -157,7 +157,7 @@ class ServiceRegistrationTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void endsWithItsConnection(boolean isEtcdDown) {
+  void isClosedWithItsConnection(boolean isEtcdDown) {
     Connection connection = cluster.connect();
     if (isEtcdDown) {
       killEtcd();
@@ -176,7 +176,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void ofTwoInstancesWithOneIdTheLaterIsListedUntilItLeaves() {
+  void aNewerInstanceWithTheSameIdReplacesTheOlderUntilItDeregisters() {
     var earlier = registered();
 
     try (var later = second.registry("services/", Codec.utf8()).register("orders", "a", "later")) {
@@ -194,7 +194,7 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
-  void anInstanceThatWasReplacedLeavesItsSuccessorAlone() {
+  void closingAReplacedInstanceKeepsItsSuccessorsKey() {
     var earlier = registered();
     second
         .registry("services/", Codec.utf8())
@@ -228,7 +228,8 @@ class ServiceRegistrationTest extends TwoProcesses {
     "orders, '', id of an instance",
     "orders, v2/a, id of an instance"
   })
-  void aNameThatWouldBeReadBackAsAnotherIsRefused(String service, String id, String message) {
+  void rejectsEmptyOrAmbiguousServiceNamesAndInstanceIds(
+      String service, String id, String message) {
     assertThatThrownBy(() -> registry.register(service, id, "up"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);

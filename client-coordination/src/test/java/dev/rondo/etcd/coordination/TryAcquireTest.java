@@ -31,7 +31,7 @@ class TryAcquireTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 42_000})
-  void aHeldLockIsRefusedAfterTheWaitAndTheKeyIsGoneByThen(int millis) {
+  void returnsEmptyForAHeldLockAfterTheWaitAndLeavesNoKey(int millis) {
     second.lock("a").acquire(FOREVER);
     Duration wait = ofMillis(millis);
 
@@ -54,7 +54,7 @@ class TryAcquireTest extends TwoProcesses {
   }
 
   @Test
-  void aWaiterThatLeavesDoesNotChangeTheWaitOfTheNext() {
+  void anEarlierWaiterTimingOutDoesNotChangeTheNextWaitersDeadline() {
     second.lock("a").acquire(FOREVER);
     var earlier = second.lock("a").tryAcquireAsync(ofSeconds(3));
     cluster.advance(MOMENT);
@@ -67,7 +67,7 @@ class TryAcquireTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void withoutEtcdItThrowsAfterTheTimeoutOfACall(boolean hasSession) {
+  void throwsAfterTheCallTimeoutIfEtcdIsUnreachable(boolean hasSession) {
     if (hasSession) {
       lock.acquire(FOREVER).close();
     }
@@ -79,7 +79,7 @@ class TryAcquireTest extends TwoProcesses {
   }
 
   @Test
-  void itThrowsIfEtcdGoesAwayDuringTheWait() {
+  void throwsIfEtcdBecomesUnreachableDuringTheWait() {
     second.lock("a").acquire(FOREVER);
 
     process.after(ofMillis(1_990), this::cutOffFirst);
@@ -89,7 +89,7 @@ class TryAcquireTest extends TwoProcesses {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theKeyOfAnAttemptWithTooShortATimeoutHoldsNobodyUp(boolean isExactlyOnce) {
+  void aKeyWrittenAfterItsAttemptTimedOutIsDeletedPromptly(boolean isExactlyOnce) {
     Lock hasty = first.with(call -> call.timeout(MOMENT).exactlyOnce(isExactlyOnce)).lock("a");
     hasty.acquire(FOREVER).close();
     Duration disk = MOMENT.multipliedBy(3);

@@ -50,7 +50,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void putsWhatIsAbsent() {
+  void putIfAbsentPutsAMissingKey() {
     server.answer(KVGrpc.getTxnMethod(), DONE);
 
     ConditionalPutResult result = kv.putIfAbsent("k", "v");
@@ -66,7 +66,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void attachesWhatIsAbsentToALease() {
+  void putIfAbsentAttachesTheKeyToALease() {
     server.answer(KVGrpc.getTxnMethod(), DONE);
 
     kv.putIfAbsent("k", "v", LeaseId.of(7));
@@ -76,7 +76,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void tellsWhatIsThereAlready() {
+  void putIfAbsentReturnsTheExistingKeyValue() {
     server.answer(
         KVGrpc.getTxnMethod(), refused(RangeResponse.newBuilder().addKvs(Samples.WIRE_KEY_VALUE)));
 
@@ -87,7 +87,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void setsAnExpectedValueAndKeepsTheLease() {
+  void compareAndSetComparesTheValueAndKeepsTheLease() {
     server.answer(KVGrpc.getTxnMethod(), DONE);
 
     ConditionalPutResult result = kv.compareAndSet("k", "old", "v");
@@ -101,7 +101,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void setsAnExpectedRevisionAndKeepsTheLease() {
+  void compareAndSetComparesTheModRevisionAndKeepsTheLease() {
     server.answer(KVGrpc.getTxnMethod(), refused(RangeResponse.newBuilder()));
 
     ConditionalPutResult result = kv.compareAndSet("k", Revision.of(20), "v");
@@ -116,7 +116,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void expectsNoKeyAtRevisionNoneAndSoKeepsNoLease() {
+  void compareAndSetWithRevisionNoneExpectsNoKeyAndOmitsIgnoreLease() {
     server.answer(KVGrpc.getTxnMethod(), DONE);
 
     kv.compareAndSet("k", Revision.NONE, "v");
@@ -129,7 +129,7 @@ class ConditionalPutTest {
   }
 
   @Test
-  void failsWhereTheAnswerLacksWhatIsThere() {
+  void reportsAMalformedResponseIfAFailedPutLacksTheRangeResult() {
     server.answer(KVGrpc.getTxnMethod(), TxnResponse.getDefaultInstance());
 
     assertThatThrownBy(() -> kv.putIfAbsent("k", "v"))

@@ -45,7 +45,7 @@ class GetTest {
   }
 
   @Test
-  void findsNothing() {
+  void returnsEmptyForAMissingKey() {
     assertThat(kv.get("k")).isEmpty();
   }
 
@@ -81,7 +81,7 @@ class GetTest {
 
   @ParameterizedTest
   @MethodSource("ranges")
-  void asksForARangeInEtcdsForm(KeyRange range, ByteString key, ByteString end) {
+  void encodesARangeAsKeyAndRangeEnd(KeyRange range, ByteString key, ByteString end) {
     kv.get(range);
 
     assertThat(server.received(KVGrpc.getRangeMethod()))
@@ -135,7 +135,7 @@ class GetTest {
   }
 
   @Test
-  void takesOptionsThatAreReady() {
+  void acceptsOptionsStoredInAVariable() {
     Consumer<GetOptions> options = get -> get.limit(3).keysOnly();
 
     kv.get(KeyRange.key("k"), options);
@@ -146,7 +146,7 @@ class GetTest {
   }
 
   @Test
-  void readsOneKeyInAnotherWay() {
+  void readsASingleKeyWithOptions() {
     server.answer(
         KVGrpc.getRangeMethod(), RangeResponse.newBuilder().addKvs(Samples.WIRE_KEY_VALUE).build());
 

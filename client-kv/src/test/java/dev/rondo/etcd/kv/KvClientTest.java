@@ -32,7 +32,7 @@ class KvClientTest {
   private final KvClient kv = server.kv;
 
   @Test
-  void wantsALeaderUnlessAMemberMayAnswerAlone() {
+  void requiresALeaderUnlessTheReadIsSerializable() {
     kv.get(KeyRange.key("k"));
     kv.get(KeyRange.key("k"), get -> get.serializable());
 
@@ -42,7 +42,7 @@ class KvClientTest {
   }
 
   @Test
-  void tellsWhyEtcdRefused() {
+  void reportsTheEtcdErrorWithoutTheKeyOrValue() {
     server.script.on(
         KVGrpc.getPutMethod(),
         (request, call) ->
@@ -62,7 +62,7 @@ class KvClientTest {
   }
 
   @Test
-  void repeatsAReadAndNotAWriteWhoseOutcomeNobodyKnows() {
+  void retriesAReadButNotAWriteWithAnUnknownOutcome() {
     AtomicInteger reads = new AtomicInteger();
     Status lost = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
     server.script.on(
@@ -84,7 +84,7 @@ class KvClientTest {
   }
 
   @Test
-  void repeatsAWriteThatIsSaidToBeIdempotent() {
+  void retriesAWriteMarkedIdempotent() {
     AtomicInteger writes = new AtomicInteger();
     server.script.on(
         KVGrpc.getPutMethod(),
@@ -103,7 +103,7 @@ class KvClientTest {
   }
 
   @Test
-  void givesUpWhenItsTimeIsOver() {
+  void failsWithDeadlineExceededAtTheTimeout() {
     kv.get("k"); // connects, which may take longer than the timeout
     server.script.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     KvClient hasty = kv.with(call -> call.timeout(Duration.ofMillis(100)));
@@ -118,7 +118,7 @@ class KvClientTest {
   }
 
   @Test
-  void cancelsTheCallWithItsFuture() {
+  void cancellingTheFutureCancelsTheCall() {
     server.script.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     var future = kv.async().get("k");
     server.script.awaitReceived(1);
@@ -129,7 +129,7 @@ class KvClientTest {
   }
 
   @Test
-  void cancelsThePageThatIsComing() {
+  void cancellingTheNextScanPageCancelsItsCall() {
     server.answer(
         KVGrpc.getRangeMethod(),
         RangeResponse.newBuilder().addKvs(Samples.WIRE_KEY_VALUE).setMore(true).build());
@@ -167,14 +167,14 @@ class KvClientTest {
   }
 
   @Test
-  void letsCallersGoOnWithAFutureOnAThreadThatMayBlock() {
+  void allowsBlockingCallsInFutureCallbacks() {
     String value = kv.async().get("k").thenApply(found -> kv.put("k", "v").toString()).join();
 
     assertThat(value).startsWith("PutResult");
   }
 
   @Test
-  void throwsFromTheThreadThatCalled() {
+  void exceptionsIncludeTheCallersStackTrace() {
     server.script.on(
         KVGrpc.getRangeMethod(), (request, call) -> call.fail(Status.PERMISSION_DENIED));
 

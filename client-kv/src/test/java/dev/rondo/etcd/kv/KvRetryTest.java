@@ -84,7 +84,7 @@ class KvRetryTest {
 
   @ParameterizedTest(name = "{0} {2} {3}")
   @MethodSource("operations")
-  void isAsTheOperationAllows(
+  void eachOperationDeclaresItsIdempotencyAndLeaderRequirement(
       String name,
       Consumer<KvClient> operation,
       Rpc.Idempotency idempotency,

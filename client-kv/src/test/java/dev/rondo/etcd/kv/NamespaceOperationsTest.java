@@ -33,7 +33,7 @@ class NamespaceOperationsTest {
   private interface Step extends Function<KvClient, Object> {}
 
   @Property(tries = 250)
-  void isAStoreOfItsOwn(
+  void aNamespaceBehavesLikeASeparateStore(
       @ForAll("prefixes") Tuple2<Bytes, Bytes> prefixes,
       @ForAll("keyLists") List<Bytes> neighbours,
       @ForAll("steps") List<Step> steps) {

@@ -50,7 +50,7 @@ class NamespacedKvClientTest {
   }
 
   @Test
-  void asksForKeysUnderThePrefix() {
+  void prefixesTheKeysInRequests() {
     kv.put("k", "v");
     kv.get("k");
     kv.delete(KeyRange.all());
@@ -64,7 +64,7 @@ class NamespacedKvClientTest {
   }
 
   @Test
-  void asksForAllKeysOfATransactionUnderThePrefix() {
+  void prefixesAllKeysInATransaction() {
     kv.txn(
         Txn.when(Compare.missing(KeyRange.prefix("k")))
             .then(Op.put("k", "v"), Op.txn(Txn.when(Compare.exists("n")).then(Op.delete("n"))))
@@ -92,7 +92,7 @@ class NamespacedKvClientTest {
   }
 
   @Test
-  void givesKeysWithoutThePrefix() {
+  void stripsThePrefixFromReturnedKeys() {
     server.answer(
         KVGrpc.getRangeMethod(), RangeResponse.newBuilder().addKvs(INSIDE).setCount(1).build());
     server.answer(KVGrpc.getPutMethod(), PutResponse.newBuilder().setPrevKv(INSIDE).build());
@@ -104,7 +104,7 @@ class NamespacedKvClientTest {
   }
 
   @Test
-  void oneInsideAnotherHasBothPrefixes() {
+  void nestedNamespacesApplyBothPrefixes() {
     server.kv.namespace("a/").namespace(Bytes.utf8("b/")).put("k", "v");
     server.kv.async().namespace("a/").namespace("c/").put("k", "v").join();
 
@@ -113,7 +113,7 @@ class NamespacedKvClientTest {
   }
 
   @Test
-  void callsWithTheSettingsThatWereAskedForBeforeAndAfter() {
+  void appliesCallSettingsSetBeforeOrAfterTheNamespace() {
     server.connection.awaitReady(PATIENCE);
     server.script.on(KVGrpc.getPutMethod(), (request, call) -> {});
     var before = server.kv.with(call -> call.timeout(Duration.ofMillis(300))).namespace("a/");
@@ -196,7 +196,7 @@ class NamespacedKvClientTest {
 
   @ParameterizedTest
   @MethodSource("operations")
-  void takesAKeyOutsideForAMalformedAnswer(
+  void treatsAKeyOutsideTheNamespaceAsAMalformedResponse(
       String operation, Consumer<KvServer> answer, Consumer<KvClient> call) {
     answer.accept(server);
 

@@ -159,7 +159,7 @@ class PutOverloadsTest {
   }
 
   @Test
-  void theNamesForKotlinMakeTheSameTransaction() {
+  void theKotlinAliasesBuildTheSameTransaction() {
     Compare.Relation less = Compare.Relation.LESS;
 
     Txn txn =

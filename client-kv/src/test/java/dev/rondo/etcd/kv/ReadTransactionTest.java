@@ -35,14 +35,14 @@ class ReadTransactionTest {
   }
 
   @Test
-  void getAllSendsOneOnlyWhereThatIsSafe() {
+  void getAllUsesATransactionOnlyOnEtcdVersionsThatSurviveItsCancellation() {
     assertThat(kv.getAll(List.of("a", "b"))).containsOnlyKeys("a");
 
     assertThat(transactions()).isEqualTo(survivesCancellation ? 1 : 0);
   }
 
   @Test
-  void prefetchSendsOneOnlyWhereThatIsSafe() {
+  void prefetchUsesATransactionOnlyOnEtcdVersionsThatSurviveItsCancellation() {
     kv.transact(
         txn -> {
           txn.prefetch("a", "b");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class RestoredResultTest {
   @Test
-  void aLostResponseIsNotMadeAgainFromARestoredStore() {
+  void aLostResponseIsNotReconstructedFromARestoredStore() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedProcess process = cluster.newProcess();
       KvClient ours = KvClient.over(cluster.connect(process, Connection.builder().exactlyOnce()));

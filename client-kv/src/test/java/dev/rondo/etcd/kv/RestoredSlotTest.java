@@ -50,7 +50,7 @@ class RestoredSlotTest {
   }
 
   @Test
-  void aWriteIsAppliedOnceThoughAnOldCopyMovesItsSlotToTheRevisionThatItCompares() {
+  void aWriteIsAppliedOnceEvenIfADelayedRequestRecreatesItsExpectedSlotRevision() {
     put("in the backup");
     ConsensusModel.Backup backup = cluster.consensus().backup();
     TxnRequest undone = put("undone");

@@ -59,7 +59,7 @@ class ScanTest {
   }
 
   @Property
-  void findsTheKeysOfARangeAsTheyStoodWhenItBegan(
+  void returnsASnapshotOfTheRangeDespiteConcurrentWrites(
       @ForAll("keys") List<Bytes> before,
       @ForAll("keys") List<Bytes> meanwhile,
       @ForAll("ranges") KeyRange range,
@@ -111,7 +111,7 @@ class ScanTest {
   }
 
   @Test
-  void readsEachFurtherPageFromRightAfterTheLastKeyAtTheRevisionOfTheFirst() {
+  void readsTheNextPageAfterTheLastKeyAtTheFirstPagesRevision() {
     long revision = put("k1", "k2", "k3").value();
 
     assertThat(names(kv.scan(KeyRange.prefix("k"), scan -> scan.pageSize(2).keysOnly())))
@@ -186,7 +186,7 @@ class ScanTest {
   }
 
   @Test
-  void canBeGoneThroughAgainAndStaysAtItsRevision() {
+  void canBeIteratedAgainAtTheSameRevision() {
     put("a", "b", "c");
     Scan scan = kv.scan(KeyRange.all(), options -> options.pageSize(2));
     names(scan);
@@ -206,7 +206,7 @@ class ScanTest {
   }
 
   @Test
-  void givesOnePageAfterTheOther() {
+  void anAsyncScanReturnsSuccessivePagesAtOneRevision() {
     put("a", "b", "c");
 
     ScanPage first = kv.async().scan(KeyRange.all(), scan -> scan.pageSize(2)).join();
@@ -224,7 +224,7 @@ class ScanTest {
   }
 
   @Test
-  void failsRatherThanToStopEarlyOnAPageThatMakesNoSense() {
+  void failsOnAnEmptyPageThatClaimsMoreKeys() {
     var calls = new FakeKvCalls(request -> RangeResponse.newBuilder().setMore(true).build());
 
     assertThatThrownBy(() -> new KvClient(calls, Namespace.ROOT, Guards.NONE).scan(KeyRange.all()))
@@ -235,7 +235,7 @@ class ScanTest {
   }
 
   @Test
-  void refusesAPageOfNothing() {
+  void rejectsAPageSizeOfZero() {
     assertThatThrownBy(() -> kv.scan(KeyRange.all(), scan -> scan.pageSize(0)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("pageSize must be at least 1, but was 0");

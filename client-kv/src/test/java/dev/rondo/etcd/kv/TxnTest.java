@@ -187,7 +187,7 @@ class TxnTest {
   }
 
   @Test
-  void givesEachResultItsTypeAndAWholeHeader() {
+  void returnsTypedResultsWithCompleteHeaders() {
     server.answer(
         KVGrpc.getTxnMethod(),
         TxnResponse.newBuilder()
@@ -231,7 +231,7 @@ class TxnTest {
   }
 
   @Test
-  void saysWhatAResultIsInPlaceOfWhatWasWanted() {
+  void reportsTheActualTypeWhenAResultIsReadAsTheWrongType() {
     var put = new PutResult(Samples.HEADER, Optional.empty());
     var result = new TxnResult(Samples.HEADER, false, List.of(put));
 
@@ -253,7 +253,7 @@ class TxnTest {
   }
 
   @Test
-  void failsWhereTheAnswerLacksAResult() {
+  void failsIfTheResponseLacksAResult() {
     server.answer(
         KVGrpc.getTxnMethod(),
         TxnResponse.newBuilder().addResponses(ResponseOp.getDefaultInstance()).build());
@@ -265,7 +265,7 @@ class TxnTest {
   }
 
   @Test
-  void refusesATransactionOfNothing() {
+  void rejectsAnEmptyTransaction() {
     assertThatThrownBy(() -> kv.txn(Txn.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("a transaction must have at least one comparison or operation");
@@ -275,7 +275,7 @@ class TxnTest {
   }
 
   @Test
-  void refusesBadPartsWhenTheyAreGiven() {
+  void rejectsInvalidComparisonsAndOperationsAtConstruction() {
     assertThatThrownBy(() -> version("k").isEqualTo(-1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("version must be at least 0, but was -1");
@@ -288,14 +288,14 @@ class TxnTest {
   }
 
   @Test
-  void neverShowsValues() {
+  void toStringOmitsValues() {
     Txn txn = Txn.when(value("secret").isEqualTo("hunter2")).then(put("secret", "hunter3"));
 
     assertThat(txn.toString()).doesNotContain("hunter2", "hunter3");
   }
 
   @Test
-  void isAValueThatDoesNotChange() {
+  void isImmutable() {
     Txn claim = Txn.when(missing("a")).then(put("a", "1"));
 
     Txn more = claim.then(put("c", "2")).orElse(get("a"));
@@ -324,7 +324,7 @@ class TxnTest {
   /** Some of these end every member of a real etcd for good. */
   @ParameterizedTest
   @MethodSource("deadly")
-  void sendsNoPutIntoARangeWithoutEndThatIsDeleted(Txn deadly) {
+  void rejectsAPutInsideADeletedOpenEndedRange(Txn deadly) {
     assertThatThrownBy(() -> kv.txn(deadly))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.DUPLICATE_KEY))
@@ -344,7 +344,7 @@ class TxnTest {
   /** Where a range has an end, etcd looks itself. */
   @ParameterizedTest
   @MethodSource("harmless")
-  void sendsWhatEtcdCanCheck(Txn harmless) {
+  void sendsTransactionsThatEtcdCanCheckForOverlapsItself(Txn harmless) {
     kv.txn(harmless);
 
     assertThat(server.script.received(KVGrpc.getTxnMethod())).hasSize(1);

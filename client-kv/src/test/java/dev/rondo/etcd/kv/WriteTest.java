@@ -55,7 +55,7 @@ class WriteTest {
   }
 
   @Test
-  void keepsTheLease() {
+  void putSendsTheIgnoreLeaseOption() {
     kv.put(Bytes.utf8("k"), Bytes.utf8("v"), put -> put.ignoreLease());
 
     assertThat(server.received(KVGrpc.getPutMethod()))
@@ -91,7 +91,7 @@ class WriteTest {
   }
 
   @Test
-  void deletesARangeAndTellsWhatWasThere() {
+  void deletesARangeAndReturnsThePreviousKeyValues() {
     server.answer(
         KVGrpc.getDeleteRangeMethod(),
         DeleteRangeResponse.newBuilder().setDeleted(1).addPrevKvs(Samples.WIRE_KEY_VALUE).build());
@@ -109,7 +109,7 @@ class WriteTest {
   }
 
   @Test
-  void deletesAKeyAndTellsWhatItWas() {
+  void deletesAKeyAndReturnsThePreviousKeyValue() {
     server.answer(
         KVGrpc.getDeleteRangeMethod(),
         DeleteRangeResponse.newBuilder().setDeleted(1).addPrevKvs(Samples.WIRE_KEY_VALUE).build());
@@ -135,7 +135,7 @@ class WriteTest {
   }
 
   @Test
-  void compactsAndWaitsForTheDisk() {
+  void compactSendsThePhysicalOption() {
     kv.compact(Revision.of(20), compact -> compact.physical());
 
     assertThat(server.received(KVGrpc.getCompactMethod()))
@@ -143,7 +143,7 @@ class WriteTest {
   }
 
   @Test
-  void refusesToCompactAtNoRevision() {
+  void rejectsCompactionAtRevisionNone() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("revision must be at least 1, but was 0");

@@ -36,7 +36,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void aRepetitionThatHasJustMissedAProxysAnswerHoldsNoRenewalBack() {
+  void aRetryThatJustMissesAProxyResponseDoesNotPutTheLeaseAtRisk() {
     var given = behindAProxy();
     given.advance(Duration.ofMillis(1_001));
     var stream = given.server.stream();
@@ -78,7 +78,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void allLeasesAreRenewedAgainAfterAnyLateResponsesAndEnds() {
+  void allLeasesRecoverAfterRandomLateResponsesAndStreamFailures() {
     for (int seed = 1; seed <= 500; seed++) {
       var given = new RenewerFixture();
       var random = new Random(seed);

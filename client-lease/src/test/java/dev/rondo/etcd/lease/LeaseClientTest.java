@@ -120,7 +120,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void drawsAnIdForEachGrant() {
+  void generatesANewIdForEachGrant() {
     var first = leases.grant(TTL);
     var second = leases.grant(TTL);
 
@@ -138,7 +138,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void leavesNoLeaseBehindWhenTheAnswerIsLost() {
+  void leaksNoLeaseWhenTheGrantResponseIsLost() {
     loseTheFirstGrant();
 
     var grant = leases.grant(TTL);
@@ -149,7 +149,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void saysThatAGrantMayHaveBeenMadeWhenItsTimeToLiveIsNotKnown() {
+  void reportsAnUnknownOutcomeIfARetriedGrantCannotReadItsTtl() {
     loseTheFirstGrant();
     server.on(
         LeaseGrpc.getLeaseKeepAliveMethod(),
@@ -165,7 +165,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void revokesWhatAFullStoreHasGrantedUnlessTheIdMayBeOfSomebodyElse() {
+  void revokesAGrantThatFailedWithNoSpaceUnlessTheCallerChoseTheId() {
     Status full = Status.RESOURCE_EXHAUSTED.withDescription(Code.NO_SPACE.text());
     server.on(
         LeaseGrpc.getLeaseGrantMethod(),
@@ -193,7 +193,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void saysThatAChosenIdMayHaveBeenTakenByThisVeryCall() {
+  void reportsAnUnknownOutcomeIfARetriedGrantFindsItsChosenIdTaken() {
     loseTheFirstGrant();
 
     var failure = catchThrowableOfType(EtcdException.class, () -> leases.grant(TTL, LEASE));
@@ -227,7 +227,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void isContentWithALeaseThatAnEarlierAttemptHasRevoked() {
+  void revokeSucceedsIfAnEarlierAttemptRevokedTheLease() {
     leases.grant(TTL, LEASE);
     server.on(
         LeaseGrpc.getLeaseRevokeMethod(),
@@ -240,7 +240,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void tellsTheTimeToLive() {
+  void returnsTheTtlAndAttachedKeys() {
     var found = leases.timeToLiveWithKeys(LEASE).orElseThrow();
 
     assertThat(found.remaining()).isEqualTo(ofSeconds(8));
@@ -250,7 +250,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void tellsTheKeysOfItsNamespaceOnlyByTheirNames() {
+  void returnsOnlyNamespaceKeysWithoutThePrefix() {
     server.on(
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         (request, call) -> {
@@ -275,7 +275,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void tellsALeaseThatIsGoneFromOneThatIsAboutToGo() {
+  void distinguishesAMissingLeaseFromALeaseAboutToExpire() {
     server.on(
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         (request, call) -> call.reply(timeToLive(7, -1, request.getID() == 7 ? 0 : 12)));
@@ -362,7 +362,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void sendsAllRenewalsOfAConnectionOverOneStreamThatWantsALeader() {
+  void sendsAllRenewalsOfAConnectionOverOneStreamThatRequiresALeader() {
     var clients = List.of(leases, LeaseClient.over(connection), leases.with(it -> it.timeout(TTL)));
     var kept =
         IntStream.range(0, 1000)
@@ -379,7 +379,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void goesOnElsewhereWhenAMemberDoesNotAnswerRenewals() {
+  void failsOverWhenAMemberDoesNotAnswerRenewals() {
     try (var other = ScriptedServer.start();
         var both = Connection.builder().endpoints(server.endpoint(), other.endpoint()).build()) {
       for (var each : List.of(server, other)) {
@@ -472,7 +472,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void completesFuturesWhereCallersMayBlock() {
+  void completesFuturesOnThreadsThatMayBlock() {
     leases.grant(TTL, LEASE);
 
     var threads =
@@ -485,7 +485,7 @@ class LeaseClientTest {
   }
 
   @Test
-  void failsWhatWaitsWhenTheConnectionIsClosed() {
+  void failsPendingFuturesWhenTheConnectionCloses() {
     server.on(LeaseGrpc.getLeaseKeepAliveMethod(), (request, call) -> {});
     var lease = leases.keep(TTL);
     var renewal = leases.async().keepAliveOnce(LEASE);

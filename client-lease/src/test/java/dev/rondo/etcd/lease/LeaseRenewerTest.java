@@ -50,7 +50,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void theSpreadStaysWithinAThirdOfTheTtl() {
+  void jitterKeepsTheRenewalIntervalWithinAThirdOfTheTtl() {
     var latest = new RenewerFixture(() -> 1);
     latest.keep(LEASE);
 
@@ -62,7 +62,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void goesByTheTtlThatTheServerSaidLast() {
+  void schedulesRenewalsByTheLatestTtlFromTheServer() {
     var lease = given.keep(LEASE);
     server.ttl = 30;
 
@@ -80,7 +80,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void survivesTheLongestTtlThatAServerCanName() {
+  void capsAnExtremeTtlFromTheServer() {
     var lease = given.keep(LEASE);
     server.ttl = Long.MAX_VALUE;
 
@@ -91,7 +91,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void countsFromWhenTheRenewalWasSent() {
+  void countsTheTtlFromWhenTheRenewalWasSent() {
     var lease = given.keep(LEASE);
     server.silence();
 
@@ -106,7 +106,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void hasOneRequestOfALeaseInFlight() {
+  void sendsOneRenewalAtATimePerLease() {
     given.keep(LEASE);
     given.keep(LEASE);
     server.silence();
@@ -167,7 +167,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void waitsLongerAfterEachEndUntilAnAnswerComes() {
+  void backsOffAfterEachStreamFailureUntilAResponseArrives() {
     given.keep(LEASE);
     server.silence();
 
@@ -212,7 +212,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void givesEveryMemberItsTurnBeforeTheTimeIsOver() {
+  void triesEveryMemberBeforeTheLeaseExpires() {
     server.silent.addAll(List.of(FakeLeaseServer.A, FakeLeaseServer.B));
     var lease = given.keep(LEASE);
 
@@ -224,7 +224,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void goesRoundAtAMeasuredPaceWhenNobodyAnswers() {
+  void limitsTheFailoverRateWhenNoMemberAnswers() {
     server.silence();
     given.keep(LEASE);
 
@@ -240,7 +240,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void givesAFreshStreamTimeForTheRenewalsOfTheLastOne() {
+  void failsOverOnceForSeveralOverdueRenewals() {
     server.silence();
     given.keep(LEASE);
     given.advance(ofMillis(100));
@@ -298,7 +298,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void countsAnAnswerThatComesOnceAnotherMemberWasAsked() {
+  void acceptsALateResponseFromThePreviousMemberAfterFailover() {
     server.silence();
     var lease = given.keep(LEASE);
     given.advance(LATE);
@@ -314,7 +314,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void staysOnAStreamThatAnswersOneAfterTheOther() {
+  void staysOnASlowStreamWhileResponsesKeepArriving() {
     LongStream.rangeClosed(1, 10).mapToObj(LeaseId::of).forEach(given::keep);
     server.silence();
     given.advance(DUE);
@@ -346,7 +346,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void takesUpManyExistingLeasesOverOneStream() {
+  void adoptsManyExistingLeasesOverOneStream() {
     given.keep(OTHER);
 
     var taken =
@@ -370,7 +370,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void doesNotRepeatAllRenewalsForEachOneThatIsRefused() {
+  void doesNotResendAllRenewalsForEachRejectedLease() {
     LongStream.rangeClosed(1, 1000).mapToObj(LeaseId::of).forEach(given::keep);
     LongStream.rangeClosed(401, 900).mapToObj(LeaseId::of).forEach(server.refused::add);
 
@@ -381,7 +381,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void takesUpAShortLeaseThoughTheFirstMembersDoNotAnswer() {
+  void adoptsALeaseWithinTwoSecondsEvenIfTwoMembersDoNotAnswer() {
     server.silent.addAll(List.of(FakeLeaseServer.A, FakeLeaseServer.B));
 
     var lease = KeptLeaseHandle.existing(given.renewer, LEASE, server.executor());
@@ -392,7 +392,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void doesNotTakeUpALeaseThatIsGoneOrRefused() {
+  void doesNotAdoptAMissingOrRejectedLease() {
     server.gone.add(LEASE);
     server.refused.add(OTHER);
     given.keep(LeaseId.of(9));
@@ -412,7 +412,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void staysWhereItIsAsLongAsNoEndpointIsConnected() {
+  void opensNoNewStreamWhileNoEndpointIsConnected() {
     server.isConnected = false;
     var lease = given.keep(LEASE);
 
@@ -427,7 +427,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void endsAStreamThatAnswersForALeaseNobodyAskedFor() {
+  void cancelsAStreamThatAnswersForAnUnrequestedLease() {
     var lease = given.keep(LEASE);
     var mad = server.stream();
 
@@ -454,7 +454,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void takesTheAnswerForALeaseThatWasReleasedMeanwhile() {
+  void toleratesALateResponseForAReleasedLease() {
     var lease = given.keep(LEASE);
     given.keep(OTHER);
     server.silence();
@@ -485,7 +485,7 @@ class LeaseRenewerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5, 6, 7})
-  void theSpreadLeavesAResponse750MillisBeforeTheLeaseIsAtRisk(int seconds) {
+  void jitterLeaves750MillisForTheResponseBeforeTheLeaseIsAtRisk(int seconds) {
     var latest = new RenewerFixture(() -> Math.nextDown(1.0));
     latest.keep(LEASE, ofSeconds(seconds));
 
@@ -509,7 +509,7 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void endsTheStreamWithTheLastLease() {
+  void closesTheStreamWhenTheLastLeaseIsReleased() {
     var lease = given.keep(LEASE);
     var other = given.keep(OTHER);
 

@@ -39,7 +39,7 @@ class LeaseTimingTest {
       LeaseClient.over(cluster.connect(process, Connection.builder()));
 
   @Test
-  void withoutARenewalALeaseIsAtRiskAfterTwoThirdsOfItsTimeAndUnconfirmedAfterAll() {
+  void anUnrenewedLeaseIsAtRiskAtTwoThirdsOfItsTtlAndUnconfirmedAtTheFullTtl() {
     Duration start = cluster.now();
     KeptLease lease = leases.keep(TTL);
     Map<LeaseState, Duration> told = new LinkedHashMap<>();
@@ -57,7 +57,7 @@ class LeaseTimingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 5, 7})
-  void aLeaseThatIsGrantedAfterAnOutageHasHalfOfItsTimeLeft(int seconds) {
+  void aLeaseGrantedAfterAnOutageHasAtLeastHalfItsTtlLeft(int seconds) {
     blockFor(ofSeconds(seconds));
 
     KeptLease lease = leases.keep(TTL);
@@ -67,7 +67,7 @@ class LeaseTimingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 5, 7})
-  void aSelfHealingLeaseThatIsGrantedAfterAnOutageHasHalfOfItsTimeLeft(int seconds) {
+  void aSelfHealingLeaseGrantedAfterAnOutageHasAtLeastHalfItsTtlLeft(int seconds) {
     blockFor(ofSeconds(seconds));
 
     SelfHealingLease lease = leases.selfHealing(TTL);
@@ -96,7 +96,7 @@ class LeaseTimingTest {
   }
 
   @Test
-  void aLateGrantIsHandedOverAtTheTimeoutIfItsRenewalGetsNoResponse() {
+  void aLateGrantIsReturnedAtTheTimeoutIfItsRenewalGetsNoResponse() {
     CompletableFuture<KeptLease> kept = keepUntilALateGrant();
     process.links().forEach(NetworkLink::block);
 
@@ -143,7 +143,7 @@ class LeaseTimingTest {
   }
 
   @Test
-  void aHolderWhoIsCutOffHearsOfItAsLongBeforeTheEndAsItHasAsked() {
+  void onNearExpiryWarnsAPartitionedHolderWithTheRequestedMargin() {
     KeptLease lease = leases.keep(TTL);
     CompletableFuture<Void> warned = new CompletableFuture<>();
     lease.onNearExpiry(ofSeconds(2), () -> warned.complete(null));

@@ -16,7 +16,7 @@ class ManyBoundKeysTest {
       LeaseClient.over(cluster.connect()).selfHealing(Duration.ofMinutes(10));
 
   @Test
-  void aChangeOfOneKeyCostsNoMoreBesideThousandsOfOthers() {
+  void changingOneKeyAllocatesLessThanTwiceAsMuchWithThousandsOfBoundKeys() {
     bytesPerChange(); // loads the classes
     long alone = bytesPerChange();
 

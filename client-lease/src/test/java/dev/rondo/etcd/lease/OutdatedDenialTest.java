@@ -43,7 +43,7 @@ class OutdatedDenialTest {
   }
 
   @Test
-  void aRenewalOutlastsADeposedLeader() {
+  void aRenewalSucceedsDespiteDenialsFromADeposedLeader() {
     deny(3, CURRENT_TERM - 1);
 
     assertThat(leases.keepAliveOnce(LEASE).ttl()).hasMinutes(1);
@@ -58,7 +58,7 @@ class OutdatedDenialTest {
   }
 
   @Test
-  void aDenialOfTheCurrentTermCountsAtOnce() {
+  void aDenialFromTheCurrentRaftTermFailsTheRenewalImmediately() {
     deny(1, CURRENT_TERM);
 
     assertThatThrownBy(() -> leases.keepAliveOnce(LEASE))
@@ -103,7 +103,7 @@ class OutdatedDenialTest {
   }
 
   @Test
-  void aDenialCountsIfTheTermCannotBeChecked() {
+  void aDenialFailsTheRenewalIfTheRaftTermCannotBeChecked() {
     deny(1, CURRENT_TERM - 1);
     server.on(
         ClusterGrpc.getMemberListMethod(), (request, call) -> call.fail(Status.PERMISSION_DENIED));

@@ -33,7 +33,7 @@ class ParallelStreamsTest {
   }
 
   @Test
-  void theyAreSpreadOverAsManyStreamsAsTheServerAllows() {
+  void queuedRenewalsAreSpreadOverAsManyStreamsAsTheServerAllows() {
     assertThat(server.open()).hasSize(10).allMatch(stream -> stream.requests.size() == LEASES / 10);
     assertThat(inOpenStreams()).doesNotHaveDuplicates();
   }
@@ -59,7 +59,7 @@ class ParallelStreamsTest {
   }
 
   @Test
-  void allLeaveAMemberThatDoesNotAnswer() {
+  void allStreamsFailOverFromAnUnresponsiveMember() {
     List<FakeLeaseStream> silent = server.open();
     server.silent.clear();
 
@@ -70,7 +70,7 @@ class ParallelStreamsTest {
   }
 
   @Test
-  void streamsThatAreNotNeededAnyMoreEnd() {
+  void closesStreamsThatAreNoLongerNeeded() {
     server.silent.clear();
     for (FakeLeaseStream stream : server.open()) {
       List.copyOf(stream.requests).forEach(id -> stream.answer(id, 12));

@@ -31,7 +31,7 @@ class RegrantTest {
   }
 
   @Test
-  void aBindThatWaitsForALostLeaseEndsWithTheConnection() {
+  void aBindWaitingForALostLeaseEndsWhenTheConnectionCloses() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedProcess process = cluster.newProcess();
       Connection connection = cluster.connect(process, Connection.builder());

@@ -25,7 +25,7 @@ class RenewedLeaseTest {
   private final FakeLeaseServer server = given.server;
 
   @Test
-  void isLostWhenTheServerSaysSo() {
+  void isLostWhenTheServerReportsTheLeaseAsGone() {
     var lease = given.keep(LEASE);
     var other = given.keep(OTHER);
     server.gone.add(LEASE);
@@ -45,7 +45,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void tellsOfALossThatWasBefore() {
+  void notifiesAListenerAddedAfterTheLoss() {
     var lease = given.keep(LEASE);
     server.gone.add(LEASE);
     given.advance(DUE);
@@ -58,7 +58,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void saysThatTheTimeIsOverAndLivesOnWhenTheServerSaysSo() {
+  void becomesExpiredUnconfirmedAndRecoversWhenARenewalSucceeds() {
     server.silence();
     var lease = given.keep(LEASE);
 
@@ -87,7 +87,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void knowsItsStateAfterAPauseBeforeAnyTimerHasRun() {
+  void reportsTheCorrectStateAfterAProcessPauseBeforeAnyTimerRuns() {
     KeptLeaseHandle lease = given.keep(LEASE);
 
     given.time.skip(ofSeconds(8));
@@ -97,7 +97,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void isAtRiskNoMoreOnceARenewalIsConfirmed() {
+  void returnsFromAtRiskToActiveOnceARenewalIsConfirmed() {
     server.silence();
     var lease = given.keep(LEASE);
     given.advance(ofSeconds(8));
@@ -112,7 +112,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void saysWhyItIsAtRisk() {
+  void statusIncludesTheLatestRenewalFailure() {
     server.silence();
     var lease = given.keep(LEASE);
 
@@ -129,7 +129,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void saysThatNoEndpointIsConnected() {
+  void statusReportsThatNoEndpointIsConnected() {
     server.isConnected = false;
     var lease = given.keep(LEASE);
 
@@ -142,7 +142,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void tellsALeaseThatRanOutFromOneThatWasRevoked() {
+  void reportsALossAfterTheTtlAsExpiredRatherThanRevoked() {
     server.silence();
     var lease = given.keep(LEASE);
     given.advance(TTL);
@@ -158,7 +158,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void goesOnWhenAListenerFails() {
+  void aThrowingListenerDoesNotAffectOtherListeners() {
     var lease = given.keep(LEASE);
     lease.onStateChange(
         status -> {
@@ -175,7 +175,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void isNotTouchedThroughTheFutureItGives() {
+  void completingTheWhenLostFutureDoesNotAffectTheLease() {
     var lease = given.keep(LEASE);
 
     lease.whenLost().complete(new LeaseLoss(LEASE, LeaseLoss.Reason.REVOKED));
@@ -231,7 +231,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void releasingLetsTheLeaseLive() {
+  void releasingStopsRenewalsWithoutRevoking() {
     var lease = given.keep(LEASE);
 
     lease.release();
@@ -245,7 +245,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void startsNothingOnceItWasReleased() {
+  void startOpensNoStreamAfterRelease() {
     var lease =
         new KeptLeaseHandle(
             given.renewer,
@@ -278,7 +278,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void isClosedByASchedulerThatTakesNoMore() {
+  void isClosedWhenTheSchedulerRejectsTasks() {
     var lease = given.keep(LEASE);
     given.time.shutdown(); // as if the renewer were made after the connection was closed
 
@@ -299,7 +299,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void warnsInTimeThoughNoServerCanBeReached() {
+  void onNearExpiryFiresOnceAndOnTimeIfNoServerResponds() {
     var lease = given.keep(LEASE);
     lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     given.advance(ofMillis(13_800)); // the fourth renewal
@@ -321,7 +321,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void warnsAtOnceWhenItIsLostBefore() {
+  void onNearExpiryFiresImmediatelyIfTheLeaseIsLostEarly() {
     var lease = given.keep(LEASE);
     lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     server.gone.add(LEASE);
@@ -334,7 +334,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void refusesToWarnSoEarlyThatItWouldDoSoBeforeEachRenewal() {
+  void onNearExpiryRejectsAMarginAboveAThirdOfTheTtl() {
     var lease = given.keep(LEASE);
 
     assertThatThrownBy(() -> lease.onNearExpiry(ofSeconds(5), () -> {}))
@@ -345,7 +345,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void tellsNothingOnceItWasReleased() {
+  void callsNoLossOrNearExpiryListenerAfterRelease() {
     var lease = given.keep(LEASE);
     lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     server.gone.add(LEASE);
@@ -358,7 +358,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void anInterruptDoesNotKeepTheLeaseAlive() {
+  void anInterruptDuringCloseDoesNotCancelTheRevocation() {
     var revocation = new CompletableFuture<Void>();
     var lease = lease(revocation);
     Thread.currentThread().interrupt();
@@ -393,7 +393,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void tellsARenewalAfterTheChangeOfStateThatItCauses() {
+  void reportsARenewalAfterTheStateChangeThatItCauses() {
     server.silence();
     var lease = given.keep(LEASE);
     lease.onRenewal(grant -> given.heard.add(grant.ttl()));
@@ -442,7 +442,7 @@ class RenewedLeaseTest {
   }
 
   @Test
-  void isRenewedAfterANewGrantThoughARenewalFromBeforeItWasUnanswered() {
+  void aRegrantedLeaseIsRenewedDespiteAnUnansweredEarlierRenewal() {
     KeptLeaseHandle first = given.keep(LEASE);
     given.keep(RenewerFixture.OTHER, TTL.multipliedBy(100)); // keeps the stream open
     server.silence();

@@ -23,7 +23,7 @@ class RevocationWaitTest {
     "+++++-----, true",
     "----+----, false"
   })
-  void endsAfterTwoSecondsOfOutageInARow(String states, boolean hasEnded) {
+  void stopsWaitingAfterTwoSecondsOfContinuousOutage(String states, boolean hasEnded) {
     var wait = waits.start(revocation);
 
     pass(states);

@@ -148,7 +148,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void comesBackUnderTheSameIdWithItsKeys() {
+  void isRegrantedWithTheSameIdAndRestoresItsKeys() {
     var lease = start();
     var id = lease.id();
     lease.bind(KEY, VALUE);
@@ -177,7 +177,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void putsWhatWasBoundUnlessAnotherWroteTheKey() {
+  void restoresABoundKeyOnlyIfItIsAbsentOrStillAttachedToTheLease() {
     var lease = start();
     lease.bind(KEY, VALUE);
 
@@ -225,7 +225,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void leavesAKeyAloneThatAnotherWrote() {
+  void marksAKeyAsTakenWhileAnotherClientOwnsIt() {
     server.on(KVGrpc.getTxnMethod(), (request, call) -> call.reply(txn(false, false)));
     var lease = start();
     lease.bind(KEY, VALUE);
@@ -240,7 +240,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void goesOnPuttingAKeyThatIsRefusedAfterwards() {
+  void keepsRetryingIfRestoringAKeyIsDenied() {
     server.on(KVGrpc.getTxnMethod(), (request, call) -> call.fail(DENIED));
     var lease = start();
     lease.bind(KEY, VALUE);
@@ -272,7 +272,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void doesNotBindWhatIsRefusedAtFirst() {
+  void doesNotBindAKeyIfTheFirstPutIsRejected() {
     server.on(KVGrpc.getPutMethod(), (request, call) -> call.fail(DENIED));
     var lease = start();
 
@@ -285,7 +285,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void findsOutByAKeyThatItIsLost() {
+  void bindDetectsALostLeaseAndRestoresIt() {
     var lease = leases.with(call -> call.timeout(ofSeconds(30))).selfHealing(ofSeconds(60));
     lose(lease);
 
@@ -297,7 +297,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void waitsForALostLeaseAsLongAsACallMayTake() {
+  void bindWaitsForALostLeaseUntilTheCallTimeout() {
     var lease = start(leases.with(call -> call.timeout(ofMillis(500))));
     server.on(LeaseGrpc.getLeaseGrantMethod(), (request, call) -> call.fail(Status.UNAVAILABLE));
     lose(lease);
@@ -315,7 +315,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void keepsTheValueBeforeOneThatWasNotPutInTime() {
+  void keepsThePreviousValueIfARebindTimesOut() {
     var lease = start(leases.with(call -> call.timeout(ofMillis(500))));
     lease.bind(KEY, VALUE);
     server.on(KVGrpc.getPutMethod(), (request, call) -> {});
@@ -329,7 +329,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void theKeysOfAllLeasesShareAStreamThatEndsWithTheLastOfThem() {
+  void allLeasesShareOneWatchStreamThatClosesWithTheLastLease() {
     server.on(
         WatchGrpc.getWatchMethod(),
         (request, call) -> {
@@ -358,7 +358,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void takesOverALeaseThatWasGrantedUnheard() {
+  void adoptsTheLeaseIfTheRegrantFindsThatItAlreadyExists() {
     var lease = start();
     server.on(
         LeaseGrpc.getLeaseGrantMethod(),
@@ -374,7 +374,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void putsTheLastValueLast() {
+  void overlappingBindsOfAKeyArePutInOrder() {
     var first = new CopyOnWriteArrayList<ScriptedCall<PutRequest, PutResponse>>();
     server.on(KVGrpc.getPutMethod(), (request, call) -> first.add(call));
     var lease = start();
@@ -426,7 +426,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void unbindsWhatIsCancelled() {
+  void cancellingABindUnbindsTheKey() {
     server.on(KVGrpc.getPutMethod(), (request, call) -> {});
     var lease = start();
     var binding = lease.bindAsync(KEY, VALUE);
@@ -439,7 +439,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void staysWithOneLeaseWhenItIsReleased() {
+  void releasingStopsRenewalsWithoutRevoking() {
     var lease = start();
     lease.bind(KEY, VALUE);
 
@@ -458,7 +458,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void endsWithTheConnection() {
+  void isClosedWithTheConnection() {
     var lease = start();
     server.on(KVGrpc.getPutMethod(), (request, call) -> {});
     var binding = lease.bindAsync(KEY, VALUE);
@@ -473,7 +473,7 @@ class SelfHealingLeaseTest {
   }
 
   @Test
-  void isNotGrantedAnewOnceItWasLeft() {
+  void staysClosedIfReleasedDuringARegrant() {
     var lease = start();
     var held = new CopyOnWriteArrayList<ScriptedCall<?, LeaseGrantResponse>>();
     server.on(LeaseGrpc.getLeaseGrantMethod(), (request, call) -> held.add(call));

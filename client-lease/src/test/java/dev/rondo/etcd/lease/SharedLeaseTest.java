@@ -13,7 +13,7 @@ class SharedLeaseTest {
   private final KeptLeaseHandle lease = given.keep(LEASE);
 
   @Test
-  void isRevokedWithItsLastHandle() {
+  void isRevokedWhenItsLastHandleCloses() {
     var other = lease.share();
     assertThat(other.id()).isEqualTo(LEASE);
 
@@ -34,7 +34,7 @@ class SharedLeaseTest {
   }
 
   @Test
-  void endsForAllWhenItsLeaseIsLost() {
+  void allHandlesSeeTheLossOfTheLease() {
     var other = lease.share();
     given.server.gone.add(LEASE);
 
@@ -55,7 +55,7 @@ class SharedLeaseTest {
   }
 
   @Test
-  void isNotAliveOnceItsTimeIsOver() {
+  void isNotAliveOnceItsTtlHasElapsed() {
     given.server.silence();
 
     given.advance(TTL.minusSeconds(3));
@@ -68,7 +68,7 @@ class SharedLeaseTest {
   }
 
   @Test
-  void isReleasedForAll() {
+  void releasingOneHandleReleasesAllHandles() {
     var other = lease.share();
 
     lease.release();
@@ -83,7 +83,7 @@ class SharedLeaseTest {
   }
 
   @Test
-  void isNotSharedByAClosedHandle() {
+  void aClosedHandleCannotBeShared() {
     lease.close();
 
     assertThatThrownBy(lease::share).isInstanceOf(IllegalStateException.class);

@@ -30,7 +30,7 @@ class SlowRenewalsTest {
   }
 
   @Test
-  void aLeaseIsNotGivenUpWhileThoseBeforeItAreAnswered() {
+  void aRenewalDoesNotTimeOutWhileEarlierRenewalsAreBeingAnswered() {
     var kept = keep(1_000);
     var stream = server.stream();
     server.silent.clear(); // for later renewals
@@ -89,7 +89,7 @@ class SlowRenewalsTest {
   }
 
   @Test
-  void firstRenewalsAreRepeatedLessAndLessOften() {
+  void firstRenewalsAreRetriedWithExponentialBackoff() {
     keep(1_000);
 
     given.advance(ofSeconds(9));

@@ -97,7 +97,7 @@ class CallObserverTest {
   }
 
   @Test
-  void aReadThatASecondMemberAnswersHasOneAttempt() {
+  void aHedgedReadIsReportedWithOneAttempt() {
     IntStream.range(0, 300).forEach(i -> etcd.kv().get("key"));
     SimulatedMember frozen = cluster.followers().get(0);
     frozen.freeze();
@@ -152,7 +152,7 @@ class CallObserverTest {
   }
 
   @Test
-  void allThatAClientDoesByItselfIsBackgroundWork() {
+  void callsThatTheClientStartsItselfAreReportedAsBackgroundWork() {
     etcd.kv().with(call -> call.exactlyOnce(true)).put("key", "value");
     etcd.coordination().lock("lock").acquire(TEN_SECONDS);
     etcd.kv().cache(KeyRange.prefix("key"));
@@ -196,7 +196,7 @@ class CallObserverTest {
   }
 
   @Test
-  void aCallerThatGivesUpEndsTheCallWithWhatMayHaveHappened() {
+  void aCancelledCallIsReportedWithWhetherItsOutcomeIsUnknown() {
     cluster.members().forEach(SimulatedMember::freeze);
     List<CompletableFuture<?>> calls =
         List.of(
@@ -215,7 +215,7 @@ class CallObserverTest {
   }
 
   @Test
-  void whatTheCodeOfATransactionThrowsEndsItsCall() {
+  void anExceptionFromATransactionBodyIsReportedAsTheCallsFailure() {
     var thrown = new IllegalStateException("a secret");
 
     assertThatThrownBy(
@@ -233,7 +233,7 @@ class CallObserverTest {
   }
 
   @Test
-  void theCodeOfAnAsynchronousTransactionHasTheCallersContext() {
+  void theBodyOfAnAsynchronousTransactionHasTheCallersContext() {
     var context = cluster.await(etcd.kv().async().transact(tx -> observer.context()));
 
     assertThat(context).contains(last());
@@ -294,7 +294,7 @@ class CallObserverTest {
   }
 
   @Test
-  void aListenerHearsOfTheEventsWhileItIsAdded() {
+  void aListenerReceivesEventsOnlyWhileItIsRegistered() {
     List<ConnectionEvent> events = new ArrayList<>();
     SimulatedMember follower = cluster.followers().get(0);
 

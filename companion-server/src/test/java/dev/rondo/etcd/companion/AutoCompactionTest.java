@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Slow
 class AutoCompactionTest {
   @Test
-  void compactsWhatIsOlderThanTheRetention() {
+  void compactsRevisionsOlderThanTheRetention() {
     var retention = Duration.ofMillis(300);
     try (var cluster =
             CompanionCluster.builder().members(3).autoCompactOlderThan(retention).start();
@@ -60,7 +60,7 @@ class AutoCompactionTest {
   }
 
   @Test
-  void refusesToKeepNothing() {
+  void rejectsARetentionOfZero() {
     var builder = CompanionCluster.builder();
 
     assertThatThrownBy(() -> builder.autoCompactKeeping(0))

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A full heap leaves threads of Netty and Ratis dead, or waiting for good. In {@link NoRoomTest}
- * that happens by chance; here it happens every time.
+ * A full heap leaves threads of Netty and Ratis dead, or waiting for good. In {@link
+ * FullDiskAndHeapTest} that happens by chance; here it happens every time.
  */
 @Timeout(120)
 @Slow
@@ -53,7 +53,7 @@ class BrokenThreadsTest {
   }
 
   @Test
-  void aDeadEventLoopEndsAllMembers() {
+  void aDeadEventLoopStopsAllMembers() {
     cluster.loops().execute(BrokenThreadsTest::killThisEventLoop);
 
     await().until(() -> CompanionClient.areRefused(cluster.endpoints()));
@@ -67,7 +67,7 @@ class BrokenThreadsTest {
   }
 
   @Test
-  void clientsAreCutOffThoughNoEventLoopRuns() throws IOException {
+  void aFullDiskDisconnectsClientsEvenIfAllEventLoopsAreStuck() throws IOException {
     var url = URI.create(cluster.member(2).endpoint());
     try (var connection = new Socket(url.getHost(), url.getPort())) {
       connection.setSoTimeout(PATIENCE_MILLIS);
@@ -97,7 +97,7 @@ class BrokenThreadsTest {
   }
 
   @Test
-  void closingGivesUpOnAMemberThatCannotStopAndKeepsAnInterrupt() {
+  void closeTimesOutOnAStuckMemberAndPreservesTheInterruptFlag() {
     holdLockOf(cluster.member(0));
     var closing = new ParallelClose(cluster.members());
     await().until(() -> isDown(cluster.members().subList(1, 3)));

@@ -68,7 +68,7 @@ class CallRecordingTest {
   }
 
   @Test
-  void aPausedMemberShowsItsCallsAndServesThemInOrderWhenItResumes() throws Exception {
+  void callsToAPausedMemberAreRecordedAsWaitingAndServedInOrderOnResume() throws Exception {
     pause();
     var first = waitingPut("b");
     var second = waitingPut("c");
@@ -102,7 +102,7 @@ class CallRecordingTest {
   }
 
   @Test
-  void aPausedMemberReadsOnlySoMuch() throws Exception {
+  void aPausedMemberReadsABoundedNumberOfRequests() throws Exception {
     pause();
     var stub = KVGrpc.newFutureStub(client.channel());
 
@@ -142,7 +142,7 @@ class CallRecordingTest {
   }
 
   @Test
-  void theConsoleRecordsOnlyWhileSomebodyLooks() throws IOException {
+  void theConsoleRecordsOnlyWhileAViewerIsConnected() throws IOException {
     recording.close();
     var calls = new RecordingInterceptor(cluster.recorder(), "m0");
     assertThat(calls.holdIfRecording()).isFalse();

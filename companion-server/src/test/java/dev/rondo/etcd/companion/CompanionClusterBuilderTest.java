@@ -18,7 +18,7 @@ class CompanionClusterBuilderTest {
   private final CompanionClusterBuilder builder = CompanionCluster.builder();
 
   @Test
-  void refusesNumbersThatMakeNoCluster() {
+  void rejectsOutOfRangeSettings() {
     assertThatThrownBy(() -> builder.members(0)).hasMessage("members must be 1 to 9, but was 0");
     assertThatThrownBy(() -> builder.members(10)).hasMessage("members must be 1 to 9, but was 10");
     assertThatThrownBy(() -> builder.quota(0)).hasMessage("quota must be positive, but was 0");
@@ -33,7 +33,7 @@ class CompanionClusterBuilderTest {
   }
 
   @Test
-  void refusesWhatContradictsItself() {
+  void rejectsInconsistentSettingsAndAMissingCaFile() {
     assertThatThrownBy(() -> builder.member(1, member -> member.name("other")).start())
         .hasMessage(
             "there is no member 1: members are numbered from 0, and the highest number is 0");
@@ -55,7 +55,7 @@ class CompanionClusterBuilderTest {
   }
 
   @Test
-  void namesThePortThatIsInUse() throws Exception {
+  void reportsThePortThatIsInUse() throws Exception {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
 
@@ -66,7 +66,7 @@ class CompanionClusterBuilderTest {
   }
 
   @Test
-  void membersAreAsTheirOptionsSay() {
+  void appliesTheConfiguredMemberNameAndPeerUrl() {
     try (var cluster =
         builder
             .timings(Timings.FAST)

@@ -33,7 +33,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void oneMemberServesAlone() {
+  void aSingleMemberClusterServesReadsAndWrites() {
     try (var cluster = CompanionCluster.builder().start();
         var client = CompanionClient.of(cluster.member(0))) {
       client.put("key", "value");
@@ -46,7 +46,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void whatOneMemberTookAllAnswer() {
+  void aWriteThroughAFollowerIsReadableOnEveryMember() {
     try (var cluster = three();
         var writer = CompanionClient.of(followers(cluster).get(0))) {
       writer.put("key", "value");
@@ -60,7 +60,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void keepsWhatWasAgreedWhenTheLeaderIsKilledAndWhenAllAre() {
+  void committedWritesSurviveKillingTheLeaderAndThenAllMembers() {
     try (var cluster = three()) {
       var old = cluster.leader();
       try (var client = CompanionClient.of(old)) {
@@ -86,7 +86,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void aMemberThatIsRestartedHasAtOnceWhatItHad() {
+  void aRestartedMemberServesItsLocalDataWithoutALeader() {
     try (var cluster = three()) {
       var member = cluster.leader();
       try (var client = CompanionClient.of(member)) {
@@ -103,7 +103,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void whoeverWaitsInVainLearnsHowMembersStand() {
+  void awaitReadyReportsTheMemberStatesWhenItTimesOut() {
     try (var cluster = three()) {
       cluster.members().forEach(CompanionMember::kill);
       cluster.member(0).restart();
@@ -118,7 +118,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void aKilledMemberRefusesClientsAndIsBackAtItsPort() {
+  void aKilledMemberIsUnavailableAndRestartsOnTheSamePort() {
     try (var cluster = three()) {
       var killed = followers(cluster).get(0);
       var endpoint = killed.endpoint();
@@ -138,7 +138,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void aPausedMemberIsSilentAndAnswersLater() {
+  void aPausedMemberDoesNotRespondUntilItResumes() {
     try (var cluster = three();
         var client = CompanionClient.of(cluster.leader())) {
       var paused = cluster.leader();
@@ -157,7 +157,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void theMinorityNeitherWritesNorReadsButItsOwn() {
+  void anIsolatedMemberServesOnlySerializableReads() {
     try (var cluster = three();
         var client = CompanionClient.of(cluster.leader())) {
       var alone = cluster.leader();
@@ -207,7 +207,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void aLinkThatDropsInOneDirectionIsNoticedAndHeals() {
+  void aOneWayLinkFailureKeepsWritesFromAFollowerUntilItIsHealed() {
     try (var cluster = three()) {
       var leader = cluster.leader();
       var follower = followers(cluster).get(0);
@@ -230,7 +230,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void aSlowLinkDelaysWhatNeedsIt() {
+  void slowLinksToTheFollowersDelayWrites() {
     try (var cluster = three();
         var client = CompanionClient.of(cluster.leader())) {
       var leader = cluster.leader();
@@ -261,7 +261,7 @@ class CompanionClusterTest {
   }
 
   @Test
-  void aStoppedLeaderHandsOver() {
+  void stoppingTheLeaderTransfersLeadership() {
     try (var cluster = three()) {
       var old = cluster.leader();
 

@@ -101,7 +101,7 @@ class CompanionFrontTest {
   }
 
   @Test
-  void eachConnectionStaysWithTheNextMember() {
+  void l4BalancerAssignsConnectionsToMembersRoundRobin() {
     start(CONNECTIONS);
 
     var answers = new ArrayList<List<Long>>();
@@ -114,7 +114,7 @@ class CompanionFrontTest {
   }
 
   @Test
-  void eachCallAndStreamOfAConnectionGoesToTheNextMember() {
+  void l7BalancerAssignsCallsAndStreamsToMembersRoundRobin() {
     start(REQUESTS);
     var client = connect();
 
@@ -205,7 +205,7 @@ class CompanionFrontTest {
 
   @ParameterizedTest
   @EnumSource
-  void anIsolatedMemberGetsItsShareAndItsRefusalArrives(CompanionFront kind) {
+  void anIsolatedMemberStillGetsCallsAndItsNoLeaderErrorIsForwarded(CompanionFront kind) {
     start(kind);
     cluster.moveLeader(0);
     var isolated = cluster.member(1);
@@ -279,7 +279,7 @@ class CompanionFrontTest {
 
   @ParameterizedTest
   @EnumSource
-  void aClientThatLeavesTakesItsConnectionsToTheMembersAlong(CompanionFront kind) {
+  void closesTheConnectionsToTheMembersWhenTheirClientDisconnects(CompanionFront kind) {
     start(kind);
     answerers(3);
     new ManualWatch(next()).create();
@@ -308,14 +308,14 @@ class CompanionFrontTest {
   }
 
   @Test
-  void httpPassesABalancerOfConnections() throws IOException {
+  void l4BalancerForwardsHttp1Requests() throws IOException {
     start(CONNECTIONS);
 
     assertThat(getVersion()).startsWith("HTTP/1.1 200").contains(CompanionCluster.ETCD_VERSION);
   }
 
   @Test
-  void aBalancerOfRequestsHangsUpOnHttp1AndGoesOn() throws IOException {
+  void l7BalancerDropsHttp1ConnectionsAndKeepsServing() throws IOException {
     start(REQUESTS);
 
     assertThat(getVersion()).doesNotContain(CompanionCluster.ETCD_VERSION);

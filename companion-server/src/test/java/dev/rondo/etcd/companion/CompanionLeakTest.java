@@ -72,7 +72,7 @@ class CompanionLeakTest {
   }
 
   @Test
-  void leavesNoThreadPortOrFile() throws IOException {
+  void leaksNoThreadsPortsOrFiles() throws IOException {
     startAndStop(0); // what the JVM keeps for good is there after the first
     var threads = threads();
     int descriptors = descriptors().size();

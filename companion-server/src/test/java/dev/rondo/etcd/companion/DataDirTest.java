@@ -37,7 +37,7 @@ class DataDirTest {
   }
 
   @Test
-  void theSameClusterReturnsUnderAnotherNameAndPort() {
+  void keepsItsIdsAndRevisionWhenRestartedWithANewNameAndClientUrls() {
     ResponseHeader before;
     try (var cluster = builder().fsync(false).start();
         var client = CompanionClient.of(cluster.member(0))) {
@@ -74,7 +74,7 @@ class DataDirTest {
   }
 
   @Test
-  void addedMembersReturnAndRemovedOnesDoNot() {
+  void membershipChangesSurviveARestart() {
     var builder = builder().members(3).strictReconfiguration(false);
     try (var cluster = builder.start();
         var client = CompanionClient.of(cluster.member(0))) {
@@ -103,7 +103,7 @@ class DataDirTest {
   }
 
   @Test
-  void zerosAtTheEndOfTheJournalAreCutOff() throws IOException {
+  void discardsTrailingZerosInTheJournal() throws IOException {
     builder().start().close();
     Files.write(
         directory().resolve("companion-0000000000000001.journal"),
@@ -122,7 +122,7 @@ class DataDirTest {
   }
 
   @Test
-  void aJournalThatIsCutIsRefusedAfterACleanStopAndALaterKill() throws IOException {
+  void rejectsATruncatedJournalAfterACleanStopAndALaterKill() throws IOException {
     try (var cluster = builder().fsync(false).start();
         var client = CompanionClient.of(cluster.member(0))) {
       client.put("key", "value");
@@ -137,7 +137,8 @@ class DataDirTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"member's port", "console's port", "port twice", "option"})
-  void aFirstStartThatFailsDoesNotBindTheDirectory(String mistake) throws IOException {
+  void aFailedFirstStartLeavesTheDirectoryUsableWithOtherSettings(String mistake)
+      throws IOException {
     var wrong = builder().members(3).member(0, member -> member.peerUrl("http://wrong.invalid:1"));
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
@@ -172,7 +173,7 @@ class DataDirTest {
   }
 
   @Test
-  void refusesASecondClusterAndThenStillASecondProcess() {
+  void staysLockedAgainstOtherProcessesAfterRejectingASecondCluster() {
     try (var unused = builder().start()) {
       assertRefused(builder(), "another cluster in this process is using it");
 
@@ -183,7 +184,7 @@ class DataDirTest {
   }
 
   @Test
-  void refusesADirectoryOfEtcd() throws IOException {
+  void rejectsAnEtcdDataDirectory() throws IOException {
     Files.createDirectories(directory().resolve("member").resolve("snap"));
 
     assertRefused(builder(), "it belongs to etcd, whose files the companion cannot read");

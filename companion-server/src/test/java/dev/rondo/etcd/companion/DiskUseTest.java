@@ -24,14 +24,14 @@ class DiskUseTest {
   @TempDir private Path directory;
 
   @Test
-  void theJournalOfValuesThatWereOverwrittenIsDropped() {
+  void diskUseStaysBoundedWhenValuesAreOverwritten() {
     overwrite(80);
 
     assertThat(megabytes()).isLessThan(40); // at most 32 since the last snapshot, and the snapshot
   }
 
   @Test
-  void theJournalOfAFormerClusterCountsToo() {
+  void diskUseStaysBoundedAcrossRestarts() {
     overwrite(25);
     overwrite(25);
 
@@ -39,7 +39,7 @@ class DiskUseTest {
   }
 
   @Test
-  void defragmentationGivesTheSpaceOfWhatWasCompactedBack() {
+  void defragmentationReclaimsTheSpaceOfCompactedRevisions() {
     overwrite(10);
 
     try (var cluster = start();

@@ -55,7 +55,7 @@ class FrontSettingsTest {
   }
 
   @Test
-  void tlsWithClientCertificatesPassesABalancerOfConnections() throws IOException {
+  void l4BalancerPassesMutualTlsThrough() throws IOException {
     try (var certificates = Certificates.create();
         var cluster = builder.tls(tls(certificates)).front(CONNECTIONS).start()) {
       var front = URI.create(cluster.frontEndpoint().orElseThrow());
@@ -80,7 +80,7 @@ class FrontSettingsTest {
   }
 
   @Test
-  void aBalancerOfRequestsRefusesTlsBeforeAnythingIsCreated(@TempDir Path directory) {
+  void l7BalancerRejectsTlsBeforeAnyFileIsCreated(@TempDir Path directory) {
     try (var certificates = Certificates.create()) {
       builder.front(REQUESTS).tls(tls(certificates)).dataDir(directory);
 
@@ -92,7 +92,7 @@ class FrontSettingsTest {
   }
 
   @Test
-  void aPortThatIsInUseIsNamedAndLeavesTheDataDirectoryUnclaimed(@TempDir Path directory)
+  void reportsAPortInUseAndLeavesTheDataDirectoryUnclaimed(@TempDir Path directory)
       throws IOException {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       builder.dataDir(directory).members(3).front(CONNECTIONS, taken.getLocalPort());

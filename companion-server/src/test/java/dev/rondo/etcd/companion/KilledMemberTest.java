@@ -41,7 +41,7 @@ class KilledMemberTest {
   }
 
   @Test
-  void logsNothingOfTheCallsThatItCutsOff() throws Exception {
+  void grpcLogsNothingAboutAbortedCalls() throws Exception {
     Level before = GRPC.getLevel();
     var kept = new Kept();
     GRPC.setLevel(null); // that of an application that says nothing

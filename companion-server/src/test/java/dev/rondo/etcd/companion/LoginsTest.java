@@ -47,7 +47,7 @@ class LoginsTest {
   }
 
   @Test
-  void theUsersOfTheBuilderHaveTheirPrefixesAndNoMore() {
+  void usersFromTheBuilderCanAccessOnlyTheirPrefixes() {
     try (var cluster =
             CompanionCluster.builder()
                 .members(3)
@@ -70,7 +70,7 @@ class LoginsTest {
   }
 
   @Test
-  void usersThatCannotBeAreRefusedWithoutTheirPassword() {
+  void rejectsInvalidUsersWithoutRevealingTheirPasswords() {
     assertThatThrownBy(() -> withUsers().user("", "secret"))
         .hasMessage("a user name must not be empty");
     assertThatThrownBy(() -> withUsers().user("app", "secret"))
@@ -80,7 +80,7 @@ class LoginsTest {
   }
 
   @Test
-  void aTokenIsValidAtAMemberThatHasNotHeardOfItsLoginYet() {
+  void aNewTokenIsValidOnALaggingMember() {
     try (var cluster = withUsers().members(3).start()) {
       var leader = cluster.leader();
       var follower =
@@ -131,7 +131,7 @@ class LoginsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", ".", "a.b", "a.-1", "a.99999999999999999999", "a.9999999", "Bearer a.1"})
-  void aTokenThatIsNoneIsRefused(String token) {
+  void rejectsMalformedAndUnknownTokens(String token) {
     try (var cluster = withUsers().start();
         var client = CompanionClient.of(cluster.member(0))) {
       assertThatThrownBy(() -> client.withToken(token).get("app/key")).hasMessage(INVALID_TOKEN);
@@ -191,7 +191,7 @@ class LoginsTest {
   }
 
   @Test
-  void aCampaignThatIsCancelledTakesNoPlaceFromItsRetry() throws Exception {
+  void cancellingACampaignDoesNotDeleteTheKeyOfItsRetry() throws Exception {
     try (var cluster = withUsers().start();
         var client = CompanionClient.of(cluster.member(0))) {
       var app = client.as("app", APP_PASSWORD);
@@ -214,7 +214,7 @@ class LoginsTest {
   }
 
   @Test
-  void aHashIsNotTakenForAnEmptyPassword() {
+  void rejectsPreHashedPasswords() {
     try (var cluster = CompanionCluster.builder().start();
         var client = CompanionClient.of(cluster.member(0))) {
       var add = AuthUserAddRequest.newBuilder().setName("app").setHashedPassword("aGFzaA==");

@@ -38,7 +38,7 @@ class MemberAddressesTest {
           .member(0, member -> member.listenForMetrics(ANY_PORT).alsoListen(ANY_PORT));
 
   @Test
-  void clientsAreServedAtAllTheirUrlsButNotAtThatForMetrics() {
+  void servesClientsAtEveryClientUrlButNotAtTheMetricsUrl() {
     try (var cluster = builder.start();
         var first = CompanionClient.of(cluster.member(0));
         var second = CompanionClient.of(cluster.member(0).endpoints().get(1));
@@ -55,7 +55,7 @@ class MemberAddressesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill", "stop"})
-  void aMemberThatIsDownRefusesAtAllUrlsAndReturnsToThem(String fault) {
+  void allUrlsRefuseConnectionsWhileAMemberIsDownAndServeAfterARestart(String fault) {
     try (var cluster = builder.start()) {
       var member = cluster.member(0);
 
@@ -70,7 +70,7 @@ class MemberAddressesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pause", "slowDown"})
-  void responsesAreHeldAtAllUrls(String fault) {
+  void aPausedOrSlowMemberHoldsResponsesAtAllUrls(String fault) {
     try (var cluster = builder.start()) {
       var member = cluster.member(0);
 
@@ -89,7 +89,7 @@ class MemberAddressesTest {
   }
 
   @Test
-  void aFurtherPortThatIsInUseIsNamed() throws IOException {
+  void reportsAnAdditionalPortThatIsInUse() throws IOException {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var address = "127.0.0.1:" + taken.getLocalPort();
       builder.member(0, member -> member.alsoListen("http://" + address));

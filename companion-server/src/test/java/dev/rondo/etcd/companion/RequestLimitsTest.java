@@ -74,7 +74,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void unknownFieldsAsDeepAsProtobufReadsThemAreReplayed() {
+  void replaysUnknownFieldsNestedToTheProtobufLimit() {
     var unknown = UnknownFieldSet.getDefaultInstance();
     for (int i = 0; i < 99; i++) {
       unknown =
@@ -90,7 +90,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aDirectoryThatADeepTransactionSpoiledOpensAgain() throws IOException {
+  void opensAnOldDataDirectoryThatContainsATooDeeplyNestedTransaction() throws IOException {
     StoredFormatTest.copy("format-1-deep-txn", directory);
 
     assertStored("keep", "me");
@@ -126,7 +126,7 @@ class RequestLimitsTest {
 
   @Test
   @FullRun.Scenarios
-  void theUsersOfTheBuilderMayBeLargerThanARequest() {
+  void theRequestSizeLimitDoesNotApplyToCreatingTheBuildersUsers() {
     var builder = CompanionCluster.builder().maxRequestBytes(1024);
     for (int i = 0; i < 20; i++) {
       builder.user("user" + i, "password", "");
@@ -142,7 +142,7 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aTransactionMayHaveAsManyOperationsAsAreSet() {
+  void aTransactionMayHaveUpToMaxTxnOpsOperations() {
     var txn = TxnRequest.newBuilder();
     for (int i = 0; i < 1000; i++) {
       txn.addSuccess(nested(CompanionClient.put("key" + i), 0));

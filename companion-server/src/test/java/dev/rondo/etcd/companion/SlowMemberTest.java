@@ -68,7 +68,7 @@ class SlowMemberTest {
   }
 
   @Test
-  void responsesAndRefusalsAreLateAndAreRecordedSo() throws Throwable {
+  void delaysResponsesAndErrorsAndRecordsTheDelay() throws Throwable {
     member.slowDown(LATE);
 
     assertLate(() -> client.put("a", "2"));
@@ -82,7 +82,7 @@ class SlowMemberTest {
   }
 
   @Test
-  void renewalsAndTheEndOfTheirStreamAreLate() throws Throwable {
+  void delaysKeepAliveResponsesAndTheEndOfTheirStream() throws Throwable {
     long lease =
         client.leases().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).getID();
     var renewal = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
@@ -102,7 +102,7 @@ class SlowMemberTest {
   }
 
   @Test
-  void watchEventsAreLateAndKeepTheirOrderWhileTheDelayChanges() throws Throwable {
+  void delaysWatchEventsAndKeepsTheirOrderWhileTheDelayChanges() throws Throwable {
     var watch = new QueuedStream<>(client.channel(), WatchGrpc.getWatchMethod());
     var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
     watch.call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
@@ -204,7 +204,7 @@ class SlowMemberTest {
   }
 
   @Test
-  void theOtherMembersDoNotNotice() {
+  void slowMembersDoNotBlockWritesThroughAnotherMember() {
     try (var three = CompanionCluster.builder().members(3).start();
         var other = CompanionClient.of(three.member(2)).within(PATIENCE)) {
       three.member(0).slowDown(FOREVER);

@@ -76,7 +76,8 @@ class ClosingThreadTest {
 
   @ParameterizedTest
   @MethodSource("resources")
-  void closingLeavesNothingOfNettyInTheThread(Function<Etcd, AutoCloseable> open) throws Exception {
+  void closingLeavesNoNettyThreadLocalsInTheCallingThread(Function<Etcd, AutoCloseable> open)
+      throws Exception {
     etcd.kv().put("takes a slot", "");
     etcd.kv().watch(KEYS, batch -> {}); // keeps the stream open when another watch is closed
     AutoCloseable resource = open.apply(etcd);

@@ -56,7 +56,7 @@ class TestRulesTest {
   }
 
   @Test
-  void noWaitIsShorterThanThePatienceOfAll() {
+  void noWaitHasAHardCodedTimeoutUnder30Seconds() {
     assertThat(
             containing(
                 "\\.(atMost|succeedsWithin|failsWithin)\\((Duration\\.)?of(Millis|Seconds\\([12]?\\d\\))"))
@@ -65,14 +65,14 @@ class TestRulesTest {
   }
 
   @Test
-  void noSocketHasATimeoutOfItsOwn() {
+  void noSocketHasAHardCodedTimeout() {
     assertThat(containing("setSoTimeout\\(\\d"))
         .as("reads that need PATIENCE_MILLIS or readUntilSilence")
         .isEmpty();
   }
 
   @Test
-  void onlyTimedChecksLimitTheWallClock() {
+  void wallClockLimitsAreAssertedOnlyInsideTimedCheck() {
     assertThat(
             containing(
                 "assertThat\\(.*(System\\.nanoTime|timeOf)\\(.*\\.is(LessThan|Between|CloseTo)"))
@@ -81,19 +81,19 @@ class TestRulesTest {
   }
 
   @Test
-  void noStaticFieldNeedsAnOutsideProgram() {
+  void noStaticFieldNeedsAnExternalProgram() {
     assertThat(containing("staticfinal[\\w<>]+=[^\"]*(OutsideProgram|EtcdBackend|DnsServer)\\."))
         .as("fields that make their class fail where it should be skipped")
         .isEmpty();
   }
 
   @Test
-  void noNameBeginsWithACode() {
+  void noMethodNameBeginsWithALetterAndNumberPrefix() {
     assertThat(containing("void[a-z]\\d+_")).isEmpty();
   }
 
   @Test
-  void theFullRunSelectsEachOfItsMarks() throws IOException {
+  void theFullRunScriptSelectsEveryFullRunTag() throws IOException {
     String script = Files.readString(Path.of("../.ci/full"));
 
     assertThat(tagsOfMarks())
@@ -103,7 +103,7 @@ class TestRulesTest {
   }
 
   @Test
-  void jqwikTestsHaveTagsInPlaceOfMarks() {
+  void jqwikTestsUsePlainTagsInsteadOfTheJunitTagAnnotations() {
     Set<Path> ofJqwik =
         containing("importnet\\.jqwik\\.api\\.Property$").stream()
             .map(SourceStatement::file)
@@ -128,7 +128,7 @@ class TestRulesTest {
   }
 
   @Test
-  void theBuildKnowsEachTag() throws IOException {
+  void theParentPomListsEveryTag() throws IOException {
     String pom = Files.readString(Path.of("../packaging/parent/pom.xml"));
     Stream<String> others =
         Stream.of(Slow.class, Smoke.class, CiOnly.class, Measured.class)
@@ -140,7 +140,7 @@ class TestRulesTest {
   }
 
   @Test
-  void aMisspeltPartFailsWithTheNamesOfAllParts() throws Exception {
+  void theFullRunScriptRejectsAMisspeltPartAndListsTheValidParts() throws Exception {
     List<String> parts = Command.run("../.ci/full", "--list").lines().toList();
 
     ProgramResult result =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Runs in a new JVM, because only its first client starts the threads that all share. */
 class ThreadContextTest {
   @Test
-  void threadsTakeNothingFromTheCallerThatStartsThem() throws Exception {
+  void clientThreadsInheritNoThreadLocalsClassLoaderOrPriorityFromTheCaller() throws Exception {
     try (var dns = DnsServer.start(new DnsRecords().host(ThreadContextProgram.HOST, "127.0.0.1"));
         var cluster = CompanionCluster.builder().start()) {
       var arguments = List.of(cluster.endpoints().get(0), String.valueOf(dns.address().getPort()));

@@ -56,7 +56,7 @@ class CallEndTest {
   }
 
   @Test
-  void retryMaxDurationEndsRetriesButNoAttempt() {
+  void retryMaxDurationStopsRetriesButDoesNotCancelAnAttemptInFlight() {
     KV kv =
         member.connect(builder -> builder.retryMaxDuration(Duration.ofMillis(200))).getKVClient();
     server.on(KVGrpc.getPutMethod(), (put, call) -> {});
@@ -75,7 +75,7 @@ class CallEndTest {
   }
 
   @Test
-  void aProgramThatWantsNoRetriesGetsNone() {
+  void zeroRetryMaxAttemptsDisablesRetries() {
     Lease leases = member.connect(builder -> builder.retryMaxAttempts(0)).getLeaseClient();
     server.on(LeaseGrpc.getLeaseGrantMethod(), (grant, call) -> call.fail(Status.UNAVAILABLE));
 
@@ -85,7 +85,7 @@ class CallEndTest {
   }
 
   @Test
-  void aProclaimThatEtcdTimesOutHasTheCodeOfItsElectionService() {
+  void aTimedOutProclaimFailsWithCodeUnknownLikeEtcdsElectionService() {
     Election elections = member.connect().getElectionClient();
     Status timedOut = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
     server.on(KVGrpc.getTxnMethod(), (txn, call) -> call.fail(timedOut));
@@ -129,7 +129,7 @@ class CallEndTest {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
-  void aStallIsNoOutageForCallsThatDoNotWaitForReady() {
+  void callsWithoutWaitForReadySurviveAStalledConnection() {
     Client client = member.connect(builder -> builder.waitForReady(false));
     server.proxy().blackhole();
     CompletableFuture<?> get = client.getKVClient().get(KEY);
@@ -142,7 +142,7 @@ class CallEndTest {
   }
 
   @Test
-  void aCallForOneMemberWaitsUntilThatIsBack() {
+  void aCallToASpecificMemberWaitsUntilTheMemberRestarts() {
     Client client = member.connect();
     server.stop();
 

@@ -17,7 +17,7 @@ class LockRetryTest {
   @RegisterExtension final ScriptedMember member = new ScriptedMember();
 
   @Test
-  void thePausesAfterUnknownOutcomesGrow() {
+  void backsOffAfterRepeatedUnknownOutcomes() {
     List<Long> arrivals = new CopyOnWriteArrayList<>();
     member.server.on(
         KVGrpc.getTxnMethod(),

@@ -69,7 +69,7 @@ class WatchStartTest {
   }
 
   @Test
-  void aHeldUnlockGoesOnIfItsFutureIsCancelled() {
+  void aHeldUnlockIsStillSentIfItsFutureIsCancelled() {
     Client client = member.connect();
     client.getWatchClient().watch(KEY, response -> {});
     client.getLockClient().unlock(KEY).cancel(true);
@@ -135,7 +135,7 @@ class WatchStartTest {
   }
 
   @Test
-  void aHeldCallEndsWithItsTimeout() {
+  void aHeldCallFailsAtItsTimeout() {
     Client client = member.connectWithTimeout("4s");
     server.stop();
     client.getWatchClient().watch(KEY, response -> {});
@@ -145,7 +145,7 @@ class WatchStartTest {
   }
 
   @Test
-  void aHeldCallEndsWithItsClient() {
+  void aHeldCallFailsWhenItsClientIsClosed() {
     Client client = member.connect();
     server.stop();
     client.getWatchClient().watch(KEY, response -> {});

@@ -53,7 +53,7 @@ class KeyTextTest {
 
   @ParameterizedTest(name = "{index}: {2} bytes")
   @MethodSource("longKeys")
-  void cutsALongKey(String key, String start, int size) {
+  void truncatesALongKey(String key, String start, int size) {
     assertThat(KeyText.of(Bytes.utf8(key))).isEqualTo("\"%s\"... (%s bytes)", start, size);
   }
 

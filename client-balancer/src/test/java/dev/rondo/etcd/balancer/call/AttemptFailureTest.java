@@ -46,12 +46,12 @@ class AttemptFailureTest {
         "INTERNAL|HTTP status code 200; invalid content-type: text/html|NOT_ETCD",
         "UNKNOWN|anything else|UNKNOWN"
       })
-  void findsTheCode(Status.Code code, String text, Code expected) {
+  void mapsAGrpcStatusToACode(Status.Code code, String text, Code expected) {
     assertThat(failure(code.toStatus().withDescription(text)).code()).isEqualTo(expected);
   }
 
   @Test
-  void aConnectionThatIsClosedWhileTheCallIsWrittenIsCutOff() {
+  void aClosedChannelExceptionMapsToUnavailable() {
     Status closed =
         Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
 
@@ -59,14 +59,14 @@ class AttemptFailureTest {
   }
 
   @Test
-  void anAttemptThatNoTransportWasGivenWasNeverSent() {
+  void anAttemptThatNeverGotATransportCountsAsUnprocessed() {
     assertThat(failure(Status.UNAVAILABLE.withDescription("io exception")).isUnprocessed())
         .isTrue();
     assertThat(failure(Status.DEADLINE_EXCEEDED).isUnprocessed()).isTrue();
   }
 
   @Test
-  void aMissingMethodIsExplainedWhereverGrpcMeetsIt() {
+  void explainsALinkageErrorAsAMissingOrIncompatibleLibrary() {
     var missing = new UnsatisfiedLinkError("errorEHOSTUNREACH()");
 
     for (Status status :

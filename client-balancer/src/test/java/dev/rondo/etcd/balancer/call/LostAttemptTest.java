@@ -64,7 +64,7 @@ class LostAttemptTest {
   }
 
   @Test
-  void underOneLeaderOnlyARepeatableTransactionIsRetried() {
+  void withoutALeaderChangeOnlyARepeatableTransactionIsRetried() {
     var put = unanswered(Rpcs.Kv.PUT, PUT);
     var grant = unanswered(Rpcs.Lease.GRANT, GRANT);
     var request = TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance()).build();

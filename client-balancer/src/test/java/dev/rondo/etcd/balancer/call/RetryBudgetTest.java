@@ -28,7 +28,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void aThousandGoAtOnceAndTwoHundredASecondAfterThat() {
+  void allowsABurstOf1000RetriesAndThen200PerSecond() {
     List<CompletableFuture<Void>> turns = turns(10_000);
     assertThat(granted(turns)).isEqualTo(1_000);
 
@@ -38,7 +38,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void whoWaitsLongestGoesFirst() {
+  void grantsWaitingRetriesInArrivalOrder() {
     List<CompletableFuture<Void>> turns = turns(2_000);
 
     time.advance(Duration.ofSeconds(1));
@@ -48,7 +48,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void eachSuccessFreesTwoSoThatARecoveryIsOverInAFewRounds() {
+  void successesReleaseWaitingRetriesSoThatABacklogClearsInAFewRounds() {
     List<CompletableFuture<Void>> turns = turns(11_000);
     budget.succeeded(); // the first of those in flight
 
@@ -63,7 +63,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void nobodyWaitsBeyondHisOwnLimit() {
+  void aRetryWaitsNoLongerThanItsMaximumWait() {
     turns(5_000);
     CompletableFuture<Void> last = budget.acquire(Duration.ofMillis(10).toNanos());
 
@@ -73,7 +73,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void whatNobodyUsesIsThereLater() {
+  void theBudgetRefillsWhileUnused() {
     turns(1_000);
 
     time.advance(Duration.ofSeconds(5));
@@ -82,7 +82,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void leavesNothingToDoWhenNobodyWaits() {
+  void keepsNoTimerOnceNoRetryIsWaiting() {
     turns(1_500);
     time.advance(Duration.ofSeconds(10));
 

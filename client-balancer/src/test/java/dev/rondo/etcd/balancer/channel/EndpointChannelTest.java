@@ -125,7 +125,7 @@ class EndpointChannelTest {
 
   /** gRPC shuts a channel down when anything throws in its synchronization context. */
   @Test
-  void anotherChannelTakesThePlaceOfOneThatGrpcGaveUp() {
+  void replacesAChannelThatGrpcHasShutDown() {
     server.on(
         KVGrpc.getRangeMethod(), (request, call) -> call.reply(RangeResponse.getDefaultInstance()));
     channel.start();
@@ -206,7 +206,7 @@ class EndpointChannelTest {
 
   /** The files with the credentials may have changed just before the close. */
   @Test
-  void aClosedChannelReplacesNoConnection() {
+  void replacingConnectionsAfterCloseLogsNoGrpcError() {
     List<LogRecord> failures = new CopyOnWriteArrayList<>();
     Logger grpcLog = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
     Filter before = grpcLog.getFilter();
@@ -229,7 +229,7 @@ class EndpointChannelTest {
   }
 
   @Test
-  void otherEndpointsAreInUseAsSoonAsTheyWereGiven() throws Exception {
+  void newEndpointsAreInEffectWhenTheSetterReturns() throws Exception {
     Thread giving = Thread.currentThread();
     CountDownLatch isBusy = new CountDownLatch(1);
     channel.start();

@@ -45,7 +45,7 @@ class FullHeapTest {
 
   @ParameterizedTest
   @EnumSource
-  void itConnectsAgainWithoutACallOnceThereIsMemory(Outage outage) throws IOException {
+  void reconnectsWithoutACallOnceMemoryIsAvailableAgain(Outage outage) throws IOException {
     server.on(
         KVGrpc.getRangeMethod(), (request, call) -> call.reply(RangeResponse.getDefaultInstance()));
     List<String> arguments = new ArrayList<>(List.of("-Xmx24m", "-XX:+UseSerialGC"));

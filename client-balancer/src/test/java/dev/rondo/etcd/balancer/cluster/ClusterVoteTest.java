@@ -22,7 +22,7 @@ class ClusterVoteTest {
   }
 
   @Test
-  void aMajorityDoesNotWaitForTheRest() {
+  void aMajorityDecidesWithoutWaitingForTheOtherEndpoints() {
     vote.add(A, member(RIGHT, 1));
     assertThat(vote.winner()).isEmpty();
 

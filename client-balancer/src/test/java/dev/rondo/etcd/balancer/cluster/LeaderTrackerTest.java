@@ -13,7 +13,7 @@ class LeaderTrackerTest {
       new MemberReport(1, 2, 2, 2, false, "", List.of());
 
   @Test
-  void aSecondLeaderOfOneTermIsBelievedOnlyOnceAfterADisconnect() {
+  void acceptsADifferentLeaderInTheSameTermOnlyOnceAfterADisconnect() {
     LeaderTracker tracker = new LeaderTracker();
     tracker.reportReceived(FIRST_LEADS);
     assertThat(tracker.reportReceived(SECOND_LEADS)).isFalse();

@@ -110,7 +110,7 @@ class PemPropertyTest extends ParserContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", " ", "—–\n"})
-  void aBeginLineWithoutItsLastDashesDoesNotShowTheKey(String inTheirPlace) {
+  void theErrorForAMalformedBeginLineDoesNotRevealTheKey(String inTheirPlace) {
     String text =
         pem("PRIVATE KEY", ED25519.getPrivate().getEncoded()).replaceFirst("-----\n", inTheirPlace);
 

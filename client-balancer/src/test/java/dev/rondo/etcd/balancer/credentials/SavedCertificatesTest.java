@@ -170,7 +170,7 @@ class SavedCertificatesTest {
   }
 
   @Test
-  void theLastCallOfTrustCountsWithAWarning() {
+  void aSecondTrustCallReplacesTheFirstAndLogsAWarning() {
     Tls tls = Tls.builder().trust(file("all.pem")).trust(file("other.pem")).build();
 
     assertThat(tls).asString().contains("trust=1 ");
@@ -178,7 +178,7 @@ class SavedCertificatesTest {
   }
 
   @Test
-  void noFilesDoNotMeanTheTrustStoreOfTheJdk() {
+  void trustRejectsAnEmptyListOfFiles() {
     assertThatThrownBy(() -> Tls.builder().trust())
         .hasMessage("trust must be given at least one file");
   }
@@ -193,7 +193,7 @@ class SavedCertificatesTest {
     "own.p12, own.key, keyStore read PKCS#12",
     "own.der, der.key, openssl pkey -inform DER converts"
   })
-  void aWrongFileIsRefusedWithItsOwnReason(String parts, String key, String reason)
+  void rejectsAnInvalidFileWithASpecificReason(String parts, String key, String reason)
       throws IOException {
     Path chain = join("joined", parts);
 
@@ -226,7 +226,7 @@ class SavedCertificatesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "MISSING", "no certificate here"})
-  void otherTextIsNotTakenForBase64(String text) throws IOException {
+  void plainTextIsNotMistakenForBase64(String text) throws IOException {
     Path other = Files.writeString(file("text"), text);
 
     assertThatThrownBy(() -> Tls.builder().trust(other)).hasMessageEndingWith("but has none");
@@ -261,7 +261,7 @@ class SavedCertificatesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sesame\n", "\uFEFFsesame\r\n\r\n"})
-  void aPasswordMayBeTheWholeContentsOfAFile(String saved) {
+  void ignoresTrailingNewlinesAndAByteOrderMarkInAPassword(String saved) {
     char[] password = saved.toCharArray();
     Tls.Builder tls = Tls.builder().trustStore(file("root.p12"), password);
 

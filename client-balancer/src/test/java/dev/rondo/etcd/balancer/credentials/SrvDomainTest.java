@@ -29,7 +29,7 @@ class SrvDomainTest {
   }
 
   @Test
-  void aFloodOfTargetsDoesNotLetOneThrough() {
+  void stillVerifiesAnOutsideTargetAgainstTheDomainAfterTheTargetLimitIsReached() {
     for (int i = 0; i < SrvDomain.MAX_TARGETS; i++) {
       domain.addTarget("host" + i + ".test");
     }

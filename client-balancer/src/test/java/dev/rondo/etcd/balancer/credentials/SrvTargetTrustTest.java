@@ -152,7 +152,8 @@ class SrvTargetTrustTest {
 
   @ParameterizedTest
   @EnumSource
-  void aPublicCertificateForATargetOutsideTheDomainGetsNoRequest(Trust trust) throws Exception {
+  void rejectsATargetOutsideTheDomainWithAPublicCertificateForItsOwnName(Trust trust)
+      throws Exception {
     ScriptedServer server = publish(STRANGER, publicCa.dns(STRANGER));
 
     try (Connection connection = builder().tls(trustingJdk(trust)).build()) {
@@ -183,7 +184,7 @@ class SrvTargetTrustTest {
   }
 
   @Test
-  void theDomainOfAWholeRecordNameFollowsItsServiceAndProtocol() {
+  void takesTheDomainFromAFullRecordNameAfterItsServiceAndProtocolLabels() {
     DnsSrv byName = DnsSrv.builderForName(RECORD).build();
     publish("m0.shop.test", publicCa.dns("m0.shop.test"));
     try (Connection connection = builder().discover(byName).build()) {
@@ -278,7 +279,7 @@ class SrvTargetTrustTest {
   }
 
   @Test
-  void replacedTlsSettingsDecideAgain() {
+  void replaceTlsReevaluatesWhetherATargetIsAllowed() {
     ScriptedServer server = publish(STRANGER, publicCa.dns(STRANGER));
     try (Connection connection = builder().build()) {
       assertRejects(connection, server);
@@ -298,7 +299,8 @@ class SrvTargetTrustTest {
   }
 
   @Test
-  void aReloadedClientCertificateDoesNotLiftTheRule(@TempDir Path directory) throws Exception {
+  void aRejectedTargetStaysRejectedAfterTheClientCertificateIsReloaded(@TempDir Path directory)
+      throws Exception {
     ScriptedServer server = publish(STRANGER, publicCa.dns(STRANGER));
     Path identity = directory.resolve("identity.pem");
     write(identity, privateCa.client("first"));

@@ -141,7 +141,7 @@ class UnderscoreHostTest {
 
   @ParameterizedTest
   @MethodSource("refused")
-  void anyOtherIsRefused(
+  void rejectsACertificateThatCannotBeVerifiedForTheHost(
       String host, CertificateFiles certificate, Tls.Builder tls, String reason) {
     try (ScriptedServer server = ScriptedServer.builder().tls(certificate).start();
         Connection connection = connect(host, server, tls)) {

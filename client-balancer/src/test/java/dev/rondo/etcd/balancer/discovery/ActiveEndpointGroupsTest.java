@@ -57,7 +57,7 @@ class ActiveEndpointGroupsTest {
   }
 
   @Test
-  void theFirstGroupAloneTakesPart() {
+  void onlyTheFirstGroupIsActiveInitially() {
     groups(List.of(List.of(A, B), List.of(C)));
 
     assertThat(groups.endpoints()).containsExactly(A, B);
@@ -91,7 +91,7 @@ class ActiveEndpointGroupsTest {
   }
 
   @Test
-  void aGroupLeavesWhenABetterOneIsConnected() {
+  void aGroupIsDeactivatedWhenAPreferredGroupConnects() {
     groups(List.of(List.of(A), List.of(B), List.of(C)));
     tell(A, DISCONNECTED);
     tell(B, DISCONNECTED);
@@ -106,7 +106,7 @@ class ActiveEndpointGroupsTest {
   }
 
   @Test
-  void aCutThatIsMendedAtOnceChangesNothing() {
+  void anImmediateReconnectDoesNotActivateTheNextGroup() {
     groups(List.of(List.of(A), List.of(B)));
     tell(A, CONNECTED);
 
@@ -118,7 +118,7 @@ class ActiveEndpointGroupsTest {
   }
 
   @Test
-  void whatIsConnectedStaysUntilABetterGroupIs() {
+  void aConnectedGroupStaysActiveUntilAPreferredGroupConnects() {
     groups(List.of(List.of(), List.of(A)));
     tell(A, CONNECTED);
 
@@ -139,7 +139,7 @@ class ActiveEndpointGroupsTest {
   }
 
   @Test
-  void whatFailedBeforeItLeftIsTriedAgainWhenItIsBack() {
+  void aReactivatedGroupIsTriedAgainDespiteItsEarlierFailure() {
     groups(List.of(List.of(A), List.of(B), List.of(C)));
     tell(A, DISCONNECTED);
     tell(B, DISCONNECTED);

@@ -45,7 +45,7 @@ class PeriodicRefreshTest {
   }
 
   @Test
-  void itIsAskedAgainWhenTheAnswerIsTooOld() {
+  void refreshesWhenTheLastResultExpires() {
     until(0, false);
     answer(MINUTE);
 
@@ -57,14 +57,14 @@ class PeriodicRefreshTest {
   }
 
   @Test
-  void aQuestionThatIsNotAnsweredIsNotAskedTwice() {
+  void startsNoRefreshWhileAnotherIsInFlight() {
     until(3600, true);
 
     assertThat(asked).containsExactly(0);
   }
 
   @Test
-  void troubleAfterALongTimeIsAskedAboutAtOnce() {
+  void refreshesAtOnceOnADisconnectIfTheLastRefreshIsNotRecent() {
     until(0, false);
     answer(MINUTE);
     until(20, false);
@@ -75,7 +75,7 @@ class PeriodicRefreshTest {
   }
 
   @Test
-  void troubleThatLastsIsAskedAboutEveryFiveSeconds() {
+  void refreshesEveryFiveSecondsWhileDisconnected() {
     until(0, false);
     answer(MINUTE);
     for (int end = 5; end <= 15; end += 5) {

@@ -35,7 +35,7 @@ class SrvLookupTest {
   }
 
   @Test
-  void thereIsAGroupForEachPriorityTheSmallestNumberFirst() {
+  void groupsRecordsByPriorityInAscendingOrder() {
     assertThat(groups(record(20, "c"), record(3, "a"), record(10, "b")))
         .containsExactly(List.of(endpoint("a")), List.of(endpoint("b")), List.of(endpoint("c")));
   }
@@ -52,18 +52,18 @@ class SrvLookupTest {
   }
 
   @Test
-  void everyRecordOfAGroupIsThereOnce() {
+  void removesDuplicateRecordsFromAGroup() {
     assertThat(groups(record(1, "a"), record(1, "b"), record(1, "c"), record(1, "b")).get(0))
         .containsExactlyInAnyOrder(endpoint("a"), endpoint("b"), endpoint("c"));
   }
 
   @Test
-  void aRecordWithoutAPortIsPassedOver() {
+  void skipsARecordWithPortZero() {
     assertThat(groups(new SrvRecord(1, 0, "a", Duration.ZERO))).isEmpty();
   }
 
   @Test
-  void anAnswerHoldsForItsTimeToLiveWithinBounds() {
+  void usesTheSmallestTtlClampedBetweenFiveSecondsAndAnHour() {
     assertThat(holds(0)).isEqualTo(Duration.ofSeconds(5));
     assertThat(holds(4, 60)).isEqualTo(Duration.ofSeconds(5));
     assertThat(holds(60, 30)).isEqualTo(Duration.ofSeconds(30));

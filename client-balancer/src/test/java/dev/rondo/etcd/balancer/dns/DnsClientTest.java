@@ -36,7 +36,7 @@ class DnsClientTest {
 
   /** Netty logs a stack trace if a query is cancelled while its socket is being opened. */
   @Test
-  void aCloseAtAnyTimeOfAQueryLogsNothing() {
+  void closingDuringAQueryLogsNothing() {
     Random random = new Random(1);
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"))) {
       dns.pause();
@@ -102,7 +102,7 @@ class DnsClientTest {
   }
 
   @Test
-  void aHostIsFoundTheSoonerTheShorterItWasGone() throws UnknownHostException {
+  void theLookupBackoffGrowsWithTheTimeThatAHostHasBeenUnknown() throws UnknownHostException {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         DnsClient client = new DnsClient(List.of(dns.address()), time::nanoTime)) {
       assertFound(dns, client, 600, Duration.ofSeconds(10));

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HostLookupTest {
   @ParameterizedTest
   @CsvSource({"%7, 7", "%25, 25", "%25987654, 987654"})
-  void aZoneMayBeAnIndexInBothForms(String zone, int index) throws UnknownHostException {
+  void acceptsANumericIpv6ZoneWithOrWithoutPercentEncoding(String zone, int index)
+      throws UnknownHostException {
     try (DnsClient dns = new DnsClient(List.of(), System::nanoTime)) {
       Endpoint endpoint = Endpoint.parse("http://[fe80::1" + zone + "]:1");
 

@@ -63,7 +63,7 @@ class JudgeTest {
           LEADERLESS            | HEALTHY    | LINEARIZABLE_READ | 150 NO_QUORUM, 250 ISOLATED
           LEADERLESS            | LEADERLESS | LINEARIZABLE_READ | 150 NO_QUORUM
           """)
-  void findsVerdicts(
+  void reachesTheExpectedVerdictsAtTheExpectedTimes(
       String member, @Nullable String other, @Nullable Purpose waiting, @Nullable String expected) {
     List<MemberVerdict> verdicts = run(member, other, waiting, ImaginedMember::verdict);
 
@@ -121,7 +121,7 @@ class JudgeTest {
           LAGGING             | HEALTHY    | LOGIN       | MOVE_LOGINS    | 850
           LAGGING BUSY        | HEALTHY    | LOGIN       | MOVE_LOGINS    |
           """)
-  void wantsActions(
+  void requestsEachActionAtTheExpectedTime(
       String member,
       @Nullable String other,
       Purpose waiting,
@@ -133,7 +133,7 @@ class JudgeTest {
   }
 
   @Test
-  void aMemberThatIsOnlyComparedIsNotDisconnectedEarly() {
+  void anIdleMemberThatIsProbedOnlyForComparisonIsNotDisconnectedEarly() {
     var idle = new ImaginedMember(1, "FROZEN", null);
     var members =
         List.of(

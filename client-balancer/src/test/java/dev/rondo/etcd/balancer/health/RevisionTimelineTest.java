@@ -8,7 +8,7 @@ class RevisionTimelineTest {
   private final RevisionTimeline timeline = new RevisionTimeline();
 
   @Test
-  void aRevisionCameBetweenTheLastMarkWithoutItAndTheFirstWithIt() {
+  void datesARevisionBetweenTheLastSampleBelowItAndTheFirstThatReachesIt() {
     timeline.add(10, 5);
     timeline.add(20, 5);
     timeline.add(30, 7);
@@ -22,7 +22,7 @@ class RevisionTimelineTest {
   }
 
   @Test
-  void fewMarksOverstateNoAgeByMoreThanAnEighth() {
+  void keepsFewSamplesAndOverestimatesAnAgeByAtMostAnEighth() {
     long now = 100_000;
 
     for (long time = 0; time <= now; time++) {
@@ -36,7 +36,7 @@ class RevisionTimelineTest {
   }
 
   @Test
-  void afterARestoreTheRevisionsOfTheOldStoreAreNew() {
+  void ignoresSamplesFromBeforeARestore() {
     timeline.add(10, 100);
 
     timeline.add(20, 40);

@@ -50,7 +50,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void eventsTakeBackTheHeartbeatsThatHaveOvertakenThem() {
+  void lateEventsInvalidateTheHeartbeatsThatOvertookThem() {
     heartbeats(2_000, 3_000, 4_000);
 
     freshness.eventsReceived(2_500, at(4_100));
@@ -71,7 +71,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void onlyALongPauseEndsABacklog() {
+  void onlyALongIdlePeriodEndsABacklog() {
     heartbeats(2_000, 3_000);
     freshness.eventsReceived(1_500, at(3_100));
 
@@ -91,7 +91,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void onABusyLineAHeartbeatCountsHalfASecondLater() {
+  void onASaturatedLinkAHeartbeatCountsHalfASecondLater() {
     burst(2_000, 2_000, 2_500);
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
 
@@ -100,7 +100,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void afterAStallTheSilenceBeginsWithTheHeartbeat() {
+  void afterAStallTheIdlePeriodIsMeasuredFromTheFirstHeartbeat() {
     heartbeats(9_000, 9_200);
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
 
@@ -109,7 +109,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void afterAStallAHeartbeatCountsOnceTheLineIsFree() {
+  void afterAStallAHeartbeatCountsOnceTheLinkIsIdle() {
     burst(9_000, 9_000, 12_000);
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
 
@@ -118,7 +118,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void afterAStallALaterHeartbeatCountsOnALineThatStaysBusy() {
+  void afterAStallALaterHeartbeatCountsEvenIfTheLinkStaysSaturated() {
     burst(9_000, 9_000, 12_000);
 
     burst(10_000, 12_050, 12_250);
@@ -127,7 +127,7 @@ class StreamFreshnessTest {
   }
 
   @Test
-  void onlyABusyStreamWantsTheRevisionThatAHeartbeatLacks() {
+  void requestsTheRevisionMissingFromAHeartbeatOnlyIfTheStreamIsBusy() {
     OptionalLong first = OptionalLong.of(at(2_000));
     freshness.tick(first, 1_000, at(2_000));
     assertThat(freshness.wantsRevision(first)).isFalse();

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class NamespaceTest {
   @Property
-  void noRangeLeadsOut(
+  void aPrefixedRangeContainsNoKeyOutsideTheNamespace(
       @ForAll("bytes") Bytes prefix, @ForAll("ranges") KeyRange names, @ForAll("bytes") Bytes key) {
     KeyRange keys = Namespace.ROOT.nested(prefix).addPrefix(names);
 
@@ -34,7 +34,7 @@ class NamespaceTest {
   }
 
   @Property
-  void aRangeHoldsWhatItsNamesDo(
+  void prefixingARangeAndAKeyPreservesContainment(
       @ForAll("bytes") Bytes prefix,
       @ForAll("ranges") KeyRange names,
       @ForAll("bytes") Bytes name) {
@@ -45,7 +45,7 @@ class NamespaceTest {
   }
 
   @Property
-  void whatComesOutIsWhatWentIn(@ForAll("bytes") Bytes prefix, @ForAll("bytes") Bytes name) {
+  void removePrefixReversesAddPrefix(@ForAll("bytes") Bytes prefix, @ForAll("bytes") Bytes name) {
     Namespace namespace = Namespace.ROOT.nested(prefix);
     Bytes key = namespace.addPrefix(name);
 
@@ -55,7 +55,7 @@ class NamespaceTest {
   }
 
   @Property
-  void oneInsideAnotherHasBothPrefixes(
+  void aNestedNamespaceAppliesBothPrefixes(
       @ForAll("bytes") Bytes outer,
       @ForAll("bytes") Bytes inner,
       @ForAll("ranges") KeyRange names) {
@@ -95,7 +95,7 @@ class NamespaceTest {
   }
 
   @Test
-  void endsARangeWithoutEndWhereThePrefixDoes() {
+  void limitsAnOpenEndedRangeToTheEndOfThePrefix() {
     Bytes ff = Bytes.of((byte) 0xff, (byte) 0xff);
 
     assertThat(Namespace.ROOT.nested(Bytes.utf8("a/")).addPrefix(KeyRange.from("k")))
@@ -113,7 +113,7 @@ class NamespaceTest {
   }
 
   @Test
-  void leavesAllAsItIsAtTheRoot() {
+  void theRootNamespaceLeavesKeysAndRangesUnchanged() {
     Bytes key = Bytes.utf8("k");
     KeyValue kv = kv(key);
 
@@ -125,7 +125,7 @@ class NamespaceTest {
   }
 
   @Test
-  void changesNothingButTheNameOfAKey() {
+  void removePrefixChangesOnlyTheKeyOfAKeyValue() {
     KeyValue kv = kv(Bytes.utf8("a/k"));
 
     assertThat(Namespace.ROOT.nested(Bytes.utf8("a/")).removePrefix(kv, "get"))
@@ -137,7 +137,7 @@ class NamespaceTest {
   }
 
   @Test
-  void refusesAKeyThatLiesOutsideAndDoesNotNameIt() {
+  void rejectsAKeyOutsideTheNamespaceWithoutRevealingIt() {
     Namespace namespace = Namespace.ROOT.nested(Bytes.utf8("a/"));
 
     for (String outside : new String[] {"a/", "a", "a0", "b/k", "k"}) {
@@ -183,7 +183,8 @@ class NamespaceTest {
 
   @ParameterizedTest
   @MethodSource("rangesOfNames")
-  void includesNeighboursUnlessThereIsASeparator(String prefix, KeyRange names, boolean expected) {
+  void aRangeMayOverlapAnotherNamespaceUnlessThereIsASeparator(
+      String prefix, KeyRange names, boolean expected) {
     Namespace namespace = Namespace.ROOT.nested(Bytes.utf8(prefix));
 
     assertThat(namespace.mayIncludeNeighbours(names)).isEqualTo(expected);

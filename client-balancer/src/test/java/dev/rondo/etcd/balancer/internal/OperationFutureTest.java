@@ -95,7 +95,7 @@ class OperationFutureTest {
   }
 
   @Test
-  void aSecondEndDoesNotOvertakeTheFirst() {
+  void theFirstCompletionWinsEvenIfTheExecutorReordersTasks() {
     Deque<Runnable> newestFirst = new ArrayDeque<>();
     var call = new OperationFuture<String>("put", WriteOutcome.UNKNOWN, null, newestFirst::push);
 
@@ -107,7 +107,7 @@ class OperationFutureTest {
   }
 
   @Test
-  void theEndStopsTheDeadline() {
+  void completionCancelsTheDeadlineTimer() {
     future.startDeadline(new TaskLoop(scheduler, () -> {}), Duration.ofSeconds(1), () -> {});
     assertThat(time.waiting()).isOne();
 

@@ -34,7 +34,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void aQuorumThatKnowsLessThanWasSeenBeforeIsOfAnotherStore() {
+  void detectsARestoreIfAQuorumResponseHasALowerRevision() {
     quorum(history.latest(), CLUSTER, 99, 5);
 
     assertThat(history.latest()).isEqualTo(new StorePosition(1, CLUSTER, 99, 0, 5));
@@ -42,7 +42,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void soIsOneInAnEarlierTermThoughItsRevisionIsHigher() {
+  void detectsARestoreIfAQuorumResponseHasALowerTermDespiteAHigherRevision() {
     quorum(history.latest(), CLUSTER, 200, 2);
 
     assertThat(history.latest()).isEqualTo(new StorePosition(1, CLUSTER, 200, 0, 2));
@@ -50,7 +50,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void anAnswerThatWasOvertakenMeansNothing() {
+  void anOutOfOrderResponseDoesNotIndicateARestore() {
     StorePosition begun = history.latest();
     quorum(begun, CLUSTER, 102, 6);
 
@@ -61,7 +61,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void aMemberThatAnswersAloneMayBeBehindOrCountTermsOfItsOwn() {
+  void ignoresALowerRevisionAndHigherTermInALocalResponse() {
     history.observe(history.latest(), header(CLUSTER, 90, 50), false);
     quorum(history.latest(), CLUSTER, 100, 5);
 
@@ -70,7 +70,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void anotherClusterHasAnotherStoreAndLateAnswersOfTheOldOneDoNotBringThatBack() {
+  void detectsANewClusterIdAndIgnoresLateResponsesFromTheOldCluster() {
     StorePosition begun = history.latest();
     history.observe(begun, header(0xc2, 7, 2), false);
 
@@ -81,7 +81,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void aTermThatOneMemberStartedOnItsOwnProvesNothing() {
+  void aLowerTermAfterAnUnconfirmedHigherTermDoesNotIndicateARestore() {
     quorum(history.latest(), CLUSTER, 100, 6);
 
     quorum(history.latest(), CLUSTER, 100, 5);
@@ -90,7 +90,7 @@ class RestoreDetectorTest {
   }
 
   @Test
-  void answersWithoutAHeaderMeanNothing() {
+  void ignoresResponsesWithoutAHeader() {
     history.observe(history.latest(), ResponseHeader.getDefaultInstance(), true);
 
     assertThat(replaced).hasValue(0);

@@ -43,7 +43,7 @@ class StreamReopenerTest {
   }
 
   @Test
-  void waitsLongerWhileFailuresFollowEachOther() {
+  void backoffGrowsWithConsecutiveFailuresAndResetsAfterAQuietPeriod() {
     assertThat(delay(reopener)).isEqualTo(ofMillis(20));
     assertThat(delay(reopener)).isEqualTo(ofMillis(40));
 
@@ -53,7 +53,7 @@ class StreamReopenerTest {
   }
 
   @Test
-  void anotherBackoffSharesOnlyTheEndpoints() {
+  void withOwnBackoffSharesTheAvoidedEndpointsButNotTheDelay() {
     var other = reopener.withOwnBackoff();
 
     reopener.avoid(A);

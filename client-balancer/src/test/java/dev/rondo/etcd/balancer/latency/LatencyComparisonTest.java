@@ -115,7 +115,7 @@ class LatencyComparisonTest {
   }
 
   @Test
-  void theQuickReadsOfOneMemberAreTheMeasureForTheOthers() {
+  void fastReadsOfOneMemberAreTheBaselineForTheOthers() {
     inEachRound = () -> read(b, 4, 1);
 
     compare(takes(5), takes(4), takes(4));
@@ -133,7 +133,7 @@ class LatencyComparisonTest {
   }
 
   @Test
-  void anIdleMemberDoesNotMakeThoseSlowThatCarryItsShare() {
+  void busyMembersAreNotMarkedSlowAgainstAnIdleMemberWhoseLoadTheyCarry() {
     a.markSlow(ofMillis(50));
 
     compare(takes(1), takes(20), takes(20));
@@ -151,14 +151,14 @@ class LatencyComparisonTest {
   }
 
   @Test
-  void aMemberThatRefusesIsNeitherSlowNorTheMeasure() {
+  void aMemberThatRejectsProbesIsNeitherSlowNorTheBaseline() {
     compare(takes(1, REFUSED), takes(20), takes(20));
 
     assertThat(slow()).isEmpty();
   }
 
   @Test
-  void aThrottledMemberIsNotTheMeasureForAnother() {
+  void aThrottledMemberIsNotTheBaselineForAnotherMember() {
     a.markSlow(ofMillis(100));
     b.markSlow(ofMillis(100));
 
@@ -177,7 +177,7 @@ class LatencyComparisonTest {
   }
 
   @Test
-  void aFewVeryLateReadsRaiseADoubt() {
+  void aFewVerySlowReadsTriggerAComparison() {
     read(b, 4, 1);
     read(a, 4, 5);
     assertThat(LatencyComparison.isSuggestedByReads(members)).isFalse();
@@ -188,7 +188,7 @@ class LatencyComparisonTest {
   }
 
   @Test
-  void manySlightlyLateReadsRaiseADoubtUnlessTheMemberIsSlowAlready() {
+  void manySlightlySlowReadsTriggerAComparisonUnlessTheMemberIsAlreadyMarkedSlow() {
     read(b, 64, 1);
     read(a, 64, 5);
     assertThat(LatencyComparison.isSuggestedByReads(members)).isTrue();

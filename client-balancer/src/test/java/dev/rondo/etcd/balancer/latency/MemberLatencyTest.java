@@ -18,17 +18,17 @@ class MemberLatencyTest {
   }
 
   @Test
-  void afterHalfASecondWhileThereAreFewReads() {
+  void aReadIsOverdueAfterHalfASecondWhileThereAreFewSamples() {
     assertThat(lateAfter(3, 1)).isEqualTo(ofMillis(500));
   }
 
   @Test
-  void neverBeforeTenMilliseconds() {
+  void aReadIsNeverOverdueBeforeTenMilliseconds() {
     assertThat(lateAfter(100, 1)).isEqualTo(ofMillis(10));
   }
 
   @Test
-  void afterTwiceTheUsualTimeWhateverTheFirstReadTook() {
+  void aReadIsOverdueAfterTwiceTheUsualLatencyEvenIfTheFirstReadWasSlow() {
     lateAfter(1, 200);
 
     assertThat(lateAfter(20, 30)).isEqualTo(ofMillis(60));

@@ -22,7 +22,7 @@ class BudgetTest {
   }
 
   @Test
-  void timeBringsBackOnlyTheBurst() {
+  void timeRefillsTokensOnlyUpToTheBurstSize() {
     budget.spend(1);
 
     now += 1_000;
@@ -40,7 +40,7 @@ class BudgetTest {
   }
 
   @Test
-  void aDebtIsPaidFirst() {
+  void aNegativeBalanceIsRefilledBeforeATokenIsAvailable() {
     budget.spend(4);
 
     now += 19;

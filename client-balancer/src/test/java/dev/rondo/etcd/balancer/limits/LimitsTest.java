@@ -54,7 +54,7 @@ class LimitsTest {
   }
 
   @Property
-  void whateverTheEstimatesHaveSeenNoLimitExceedsItsBound(
+  void eachLimitStaysWithinItsDocumentedBoundsForAnyLatencies(
       @ForAll("times") List<Long> probes, @ForAll("times") List<Long> calls) {
     limitsAfter(probes, calls)
         .forEach(
@@ -63,7 +63,7 @@ class LimitsTest {
   }
 
   @Example
-  void eachLimitIsStatedAndReachesBothTimes() {
+  void eachLimitIsDocumentedAndReachesItsUsualAndMaximumValue() {
     List<Long> quick = Collections.nCopies(200, 0L);
     List<Long> slow = Collections.nCopies(200, Duration.ofDays(1).toNanos());
 
@@ -77,7 +77,7 @@ class LimitsTest {
   }
 
   @Property
-  void repetitionsEarnAtMost64TimesAsMuch(@ForAll @IntRange(max = 1_000_000) int times) {
+  void backoffMultipliesALimitByAtMost64(@ForAll @IntRange(max = 1_000_000) int times) {
     long endless = Long.MAX_VALUE;
     var limits = new Limits(LivenessSettings.DEFAULT, endless, endless, endless, endless);
 
@@ -87,7 +87,8 @@ class LimitsTest {
   }
 
   @Property
-  void uploadsEarnAtMostAMinute(@ForAll("times") List<Long> pauses, @ForAll Random random) {
+  void theUploadAllowanceIsAtMostAMinute(
+      @ForAll("times") List<Long> pauses, @ForAll Random random) {
     AtomicLong now = new AtomicLong();
     Uploads uploads = new Uploads(now::get);
     List<Uploads.Upload> started = new ArrayList<>();

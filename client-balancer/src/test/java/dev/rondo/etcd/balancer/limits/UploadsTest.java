@@ -16,19 +16,19 @@ class UploadsTest {
   private final Uploads uploads = new Uploads(time::nanoTime);
 
   @Test
-  void allowsThreeTimesWhatOneMegabitASecondNeedsAtFirst() {
+  void initiallyAllowsThreeTimesTheTransferTimeAtOneMegabitPerSecond() {
     assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
   }
 
   @Test
-  void learnsFromOneRequestThatTheLineIsFast() {
+  void oneFastUploadLowersTheAllowance() {
     answer(1, MEGABYTE, Duration.ofMillis(50));
 
     assertThat(allowanceFor(1, MEGABYTE)).hasMillis(150);
   }
 
   @Test
-  void theFirstAnswerAlsoCorrectsRequestsThatAreOnTheirWay() {
+  void theFirstResponseAlsoLowersTheAllowanceOfUploadsInFlight() {
     Uploads.Upload second = uploads.start(MEGABYTE);
 
     answer(1, MEGABYTE, Duration.ofMillis(50));
@@ -39,7 +39,7 @@ class UploadsTest {
   }
 
   @Test
-  void learnsFromOneRequestThatItHasBecomeSlow() {
+  void oneSlowUploadRaisesTheAllowance() {
     answer(10, MEGABYTE, Duration.ofMillis(50));
     answer(1, MEGABYTE, Duration.ofSeconds(4));
 
@@ -47,33 +47,33 @@ class UploadsTest {
   }
 
   @Test
-  void manyCallersGetThreeTimesTheirUsualWait() {
+  void concurrentUploadsAreAllowedThreeTimesTheirUsualDuration() {
     answer(500, 20_000, Duration.ofMillis(100));
 
     assertThat(allowanceFor(500, 20_000)).hasMillis(300);
   }
 
   @Test
-  void learnsNothingAboutMuchLargerRequests() {
+  void aSmallUploadDoesNotChangeTheAllowanceOfMuchLargerUploads() {
     answer(1, 20_000, Duration.ofMillis(1));
 
     assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
   }
 
   @Test
-  void aStallEarnsNoMoreThanTheSlowestLine() {
+  void aStalledUploadDoesNotRaiseTheAllowanceAboveItsInitialValue() {
     answer(1, MEGABYTE, Duration.ofMinutes(5));
 
     assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
   }
 
   @Test
-  void noLoadEarnsMoreThanAMinute() {
+  void theAllowanceIsCappedAtAMinuteUnderHeavyLoad() {
     assertThat(allowanceFor(10_000, MEGABYTE)).hasMinutes(1);
   }
 
   @Test
-  void aRequestThatWasGivenUpNeitherCountsNorTeaches() {
+  void anAbandonedUploadDoesNotAffectTheAllowance() {
     Uploads.Upload upload = uploads.start(MEGABYTE);
 
     upload.end(/* isAnswered= */ false);

@@ -52,7 +52,7 @@ public class LoginRacesTest {
   }
 
   @Test
-  void theCloseEndsEveryWait() {
+  void closeReleasesAllCallsThatWaitForALogin() {
     Races.explore(getClass(), 300, "renew", "close");
   }
 

@@ -49,13 +49,13 @@ class LoginTest {
   }
 
   @Test
-  void nobodyLogsInBeforeATokenIsWanted() {
+  void doesNotLogInUntilATokenIsRequested() {
     assertThat(login.current()).isNull();
     assertThat(fakeAuthenticator.asked).isEmpty();
   }
 
   @Test
-  void allWhoWaitShareOneLogin() {
+  void allWaitingCallersShareOneLogin() {
     var first = login.next();
     var second = login.next();
     var third = login.next();
@@ -87,7 +87,7 @@ class LoginTest {
   }
 
   @Test
-  void theLateRefusalOfAnOldTokenLeavesTheNewOne() {
+  void aLateRejectionOfAnOldTokenKeepsTheNewToken() {
     Token old = loggedIn("same");
     time.advance(Duration.ofSeconds(1));
     login.refused(old);
@@ -100,7 +100,7 @@ class LoginTest {
   }
 
   @Test
-  void loginsKeepTheirDistance() {
+  void loginsAreAtLeast100MillisecondsApart() {
     login.refused(loggedIn("t1"));
 
     var next = login.next();
@@ -114,7 +114,7 @@ class LoginTest {
   }
 
   @Test
-  void aRefusedLoginFailsAllWhoWaitAndThoseWhoComeWithinHalfASecond() {
+  void aRejectedLoginFailsWaitingCallersAndNewCallersForHalfASecond() {
     var first = login.next();
     var second = login.next();
     EtcdException refusal = failure(Code.AUTH_FAILED);
@@ -146,7 +146,7 @@ class LoginTest {
   }
 
   @Test
-  void aLoginThatNobodyAnsweredIsRepeatedByTheNextWhoComes() {
+  void anUnansweredLoginIsRetriedForTheNextCaller() {
     for (Code code : List.of(Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED)) {
       var waiting = login.next();
       fakeAuthenticator.fail(failure(code));
@@ -162,7 +162,7 @@ class LoginTest {
 
   @ParameterizedTest
   @EnumSource(names = {"AUTH_FAILED", "TIMEOUT", "DEADLINE_EXCEEDED"})
-  void pausesGrowWhileEtcdHashesInVain(Code code) {
+  void backsOffAfterFailedLogins(Code code) {
     var rotating = new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, scheduler, () -> {});
     var unused = rotating.next();
 
@@ -192,7 +192,7 @@ class LoginTest {
   }
 
   @Test
-  void goesOnWithoutATokenWhereAuthIsOffUntilOneIsWanted() {
+  void usesNoTokenWhileAuthIsDisabledAndLogsInOnceATokenIsRequired() {
     var waiting = login.next();
     fakeAuthenticator.fail(failure(Code.AUTH_NOT_ENABLED));
     Token none = waiting.join();
@@ -206,7 +206,7 @@ class LoginTest {
   }
 
   @Test
-  void closingFailsThoseWhoWaitAndWipesTheSecrets() {
+  void closeFailsWaitingCallersDropsTheTokenAndClosesTheAuthenticator() {
     shown(loggedIn("t1"));
     time.advance(Duration.ofSeconds(1));
     login.refused(Objects.requireNonNull(login.current()));
@@ -223,7 +223,7 @@ class LoginTest {
   }
 
   @Test
-  void aPasswordThatRotatesIsTriedAgainWhileSomebodyWaits() {
+  void retriesARejectedRotatingPasswordWhileACallerIsWaiting() {
     var rotating = new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, scheduler, () -> {});
     var waiting = rotating.next();
 

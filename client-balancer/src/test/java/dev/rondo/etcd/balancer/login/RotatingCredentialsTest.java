@@ -119,7 +119,7 @@ class RotatingCredentialsTest {
   }
 
   @Test
-  void aWrongPasswordIsReportedWithTheMethodThatWasGivenIt() throws IOException {
+  void theErrorForAWrongPasswordIncludesTheBuilderMethodThatSetIt() throws IOException {
     Path file = Files.writeString(folder.resolve("password"), "hunter2");
     String advice = "invalid user ID or password. Correct the user name or password given to ";
 
@@ -205,7 +205,7 @@ class RotatingCredentialsTest {
   }
 
   @Test
-  void aTimeoutNamesASupplierThatBlocks() {
+  void aTimeoutMessageReportsABlockingSupplier() {
     Connection connection =
         connect(within(100).tokenFrom(() -> block(new CopyOnWriteArrayList<>())));
     String reason =

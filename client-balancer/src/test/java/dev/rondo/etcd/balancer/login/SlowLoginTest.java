@@ -49,7 +49,7 @@ class SlowLoginTest {
   }
 
   @Test
-  void itOutlastsADisconnectAndSeveralSeconds() {
+  void aLoginAtASlowMemberIsNotCancelledOrRetriedForSeveralSeconds() {
     var read = read(servers.urls());
     ScriptedServer busy = hashing();
     var login = busy.calls(LOGIN.method()).get(0);
@@ -63,7 +63,7 @@ class SlowLoginTest {
   }
 
   @Test
-  void itIsNotRepeatedAtTheOnlyEndpoint() {
+  void aPendingLoginIsNotRetriedIfThereIsOnlyOneEndpoint() {
     ScriptedServer only = servers.get(0);
     var read = read(List.of(only.endpoint()));
     long connections = only.proxy().accepted();
@@ -77,7 +77,7 @@ class SlowLoginTest {
   }
 
   @Test
-  void itLeavesAMemberThatStaysSilent() {
+  void aLoginFailsOverFromAnUnresponsiveMember() {
     var read = read(servers.urls());
 
     hashing().proxy().blackhole();

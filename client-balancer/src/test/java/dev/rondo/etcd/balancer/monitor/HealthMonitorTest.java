@@ -89,7 +89,7 @@ class HealthMonitorTest {
   }
 
   @Test
-  void idleConnectionsAreUsedOnceAMinute() {
+  void probesIdleConnectionsOnceAMinute() {
     EndpointConnection connection = connected();
     time.advance(Duration.ofSeconds(59));
     assertThat(asked).isEmpty();
@@ -103,7 +103,7 @@ class HealthMonitorTest {
   }
 
   @Test
-  void oneThatWasForgottenOnTheWayIsFoundBeforeACallNeedsIt() {
+  void detectsASilentlyDroppedIdleConnectionWithoutACall() {
     EndpointConnection connection = connected();
 
     time.advance(Duration.ofSeconds(64));
@@ -112,7 +112,7 @@ class HealthMonitorTest {
   }
 
   @Test
-  void answersCountWhereAStreamAsksAllTheTime() {
+  void aConnectionThatKeepsReceivingDataIsResponsiveEvenIfAResponseIsAlwaysPending() {
     EndpointConnection connection = connected();
     time.advance(Duration.ofMinutes(1));
     assertThat(asked).containsExactly(connection);

@@ -89,7 +89,7 @@ class LostWriteTimesTest {
   }
 
   @Test
-  void theProbesOfAnotherMemberCountIfThatOfTheWriteIsStopping() {
+  void usesProbesOfAnotherMemberIfTheWritesConnectionIsDraining() {
     send(write);
 
     connection.drain(Status.UNAVAILABLE);
@@ -110,7 +110,7 @@ class LostWriteTimesTest {
   }
 
   @Test
-  void aWriteWaitsForTheElectionAndLittleLonger() {
+  void aWriteIsDeclaredLostOnlyShortlyAfterTheQuorumReturns() {
     hasQuorum = false;
     send(write);
     assertThat(millisUntilLost(write)).isEqualTo(NEVER);
@@ -151,7 +151,7 @@ class LostWriteTimesTest {
   }
 
   @Test
-  void soDoesAWriteThatSharesTheLineWithLaterOnes() {
+  void aWriteGetsMoreTimeIfALaterUploadSharesItsConnection() {
     send(write);
 
     connection.health().signs().uploads().start(125_000);

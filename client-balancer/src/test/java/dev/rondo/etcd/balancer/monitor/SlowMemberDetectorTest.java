@@ -85,7 +85,7 @@ class SlowMemberDetectorTest {
   }
 
   @Test
-  void lateReadsStartThreeComparisonsASecondWhileReadsPayForThem() {
+  void slowReadsStartThreeComparisonsPerSecondWhileReadsRefillTheBudget() {
     int sent =
         probesDuring(
             ofMillis(3_200),
@@ -98,13 +98,13 @@ class SlowMemberDetectorTest {
   }
 
   @Test
-  void falseAlarmsThatNoReadsPayForAreThreeSecondsApart() {
+  void falseAlarmsAreThreeSecondsApartIfNoReadsRefillTheBudget() {
     assertThat(probesDuring(ofSeconds(9), this::lateRead)).isEqualTo(3 * 3);
   }
 
   @ParameterizedTest
   @CsvSource({"0, true", "2000, false"})
-  void aBriefVerdictIsPaidFromTheBudget(int millis, boolean isPaid) {
+  void onlyAShortLivedVerdictIsChargedToTheBudget(int millis, boolean isPaid) {
     makeSlow(a);
     time.advance(ofMillis(millis));
 
@@ -116,7 +116,7 @@ class SlowMemberDetectorTest {
   }
 
   @Test
-  void aFalseAlarmWithManyProbesIsFollowedByALongerRest() {
+  void aFalseAlarmWithManyProbesDelaysTheNextComparisonLonger() {
     makeSlow(a);
     delays.clear();
     time.advance(ofSeconds(1));
@@ -137,7 +137,7 @@ class SlowMemberDetectorTest {
   }
 
   @Test
-  void withoutReadsThePausesDoubleUpToAMinute() {
+  void withoutReadsTheComparisonIntervalDoublesUpToAMinute() {
     makeSlow(a);
     time.advance(ofSeconds(1));
 
@@ -146,7 +146,7 @@ class SlowMemberDetectorTest {
   }
 
   @Test
-  void theOthersAreComparedWithAMemberThatHasReturned() {
+  void aRecoveredMemberBecomesTheBaselineForTheOthers() {
     makeSlow(a);
     time.advance(ofSeconds(2));
 
@@ -157,7 +157,7 @@ class SlowMemberDetectorTest {
   }
 
   @Test
-  void theQuickestOfTheSlowIsBackInTurnWhenNoOtherIsLeft() {
+  void theFastestMemberLosesItsSlowVerdictIfOnlySlowMembersRemain() {
     delays.put(b, 24);
     makeSlow(a);
 

@@ -41,13 +41,13 @@ class RoutingRulesTest {
 
   @ParameterizedTest
   @EnumSource
-  void nothingLeavesWithoutSomewhereToGo(MemberVerdict verdict) {
+  void nothingFailsOverIfThereIsNoOtherMember(MemberVerdict verdict) {
     assertThat(leaving(verdict, List.of())).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource
-  void onlyTheCallsOfASilentMemberLeaveForOneThatIsInTroubleToo(MemberVerdict verdict) {
+  void onlyCallsOnASilentMemberFailOverToAnotherUnhealthyMember(MemberVerdict verdict) {
     String expected = verdict == MemberVerdict.SILENT ? "CALL STUCK_CALL" : "";
 
     assertThat(leaving(verdict, List.of(MemberVerdict.NO_QUORUM, MemberVerdict.BEHIND)))

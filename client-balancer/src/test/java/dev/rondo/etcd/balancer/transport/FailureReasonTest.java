@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureReasonTest {
   @Test
-  void leavesOutThePipelineAndKeepsWhatFollowsIt() {
+  void stripsTheNettyPipelineFromTheReasonAndKeepsTheRest() {
     Status status =
         Status.UNAVAILABLE.withDescription(
             "ssl exception\nChannel Pipeline: [SslHandler#0, TailContext#0]; the client presented no certificate");
@@ -26,7 +26,7 @@ class FailureReasonTest {
   }
 
   @Test
-  void tellsAnOpenSocketThatFailedFromOneThatNeverOpened() {
+  void distinguishesABrokenSocketFromAFailureToConnect() {
     String text = "in any language";
 
     assertThat(isClosed(new SocketException(text))).isTrue();
@@ -39,7 +39,7 @@ class FailureReasonTest {
 
   @ParameterizedTest
   @CsvSource({"500, UNAVAILABLE", "503, UNAVAILABLE", "429, UNAVAILABLE", "404, NOT_ETCD"})
-  void aProxyWithoutMembersIsAnOutage(int http, Code code) {
+  void mapsHttp5xxAnd429ToUnavailableAnd404ToNotEtcd(int http, Code code) {
     Status status =
         Status.UNKNOWN.withDescription(
             "HTTP status code " + http + "\ninvalid content-type: text/html");

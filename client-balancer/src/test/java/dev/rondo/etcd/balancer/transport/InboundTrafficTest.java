@@ -38,7 +38,7 @@ class InboundTrafficTest {
   }
 
   @Test
-  void packetsCountUntilASecondAfterTheLast() {
+  void stopsReportingInboundTrafficASecondAfterTheLastPacket() {
     readForASecond(PACKET);
     assertThat(traffic.isReceivingFor(20 * TICK)).isTrue();
 

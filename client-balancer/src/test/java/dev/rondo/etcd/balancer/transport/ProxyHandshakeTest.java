@@ -59,8 +59,8 @@ class ProxyHandshakeTest {
 
   @ParameterizedTest
   @MethodSource("urls")
-  void theRequestHasTheUnresolvedEndpointAndTheLogin(String url, String endpoint, String login)
-      throws IOException {
+  void theConnectRequestHasTheUnresolvedEndpointAndTheProxyCredentials(
+      String url, String endpoint, String login) throws IOException {
     var expected =
         new ArrayList<>(List.of("CONNECT " + endpoint + " HTTP/1.1", "Host: " + endpoint));
     if (!login.isEmpty()) {
@@ -91,7 +91,7 @@ class ProxyHandshakeTest {
         "al:sesame%@proxy:1",
         "al:sesame/@proxy:1"
       })
-  void otherUrlsAreRefusedWithoutBeingShown(String url) {
+  void rejectsAnInvalidProxyUrlWithoutRevealingItsPassword(String url) {
     assertThatThrownBy(() -> Connection.builder().httpProxy(url))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("httpProxy must be http://host:port or")
@@ -100,7 +100,7 @@ class ProxyHandshakeTest {
   }
 
   @Test
-  void socketFilesHaveNoProxy() {
+  void rejectsAProxyForUnixSocketEndpoints() {
     assertThatThrownBy(() -> Connection.builder().endpoints("unix:a").httpProxy(address).build())
         .hasMessage("httpProxy needs http or https endpoints, but the builder was given unix://a");
   }
@@ -138,7 +138,8 @@ class ProxyHandshakeTest {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("responses")
-  void aWrongResponseIsTheFailureOfTheEndpoint(String response, String reason) throws IOException {
+  void reportsABadProxyResponseAsAnEndpointFailure(String response, String reason)
+      throws IOException {
     try (Connection connection = connect();
         Socket socket = proxy.accept()) {
       readHeader(socket);

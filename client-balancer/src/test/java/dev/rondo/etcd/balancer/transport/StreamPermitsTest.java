@@ -36,7 +36,7 @@ class StreamPermitsTest {
   }
 
   @Test
-  void anAttemptThatGaveUpLeavesItsPlaceToTheNext() {
+  void anAbandonedAttemptDoesNotBlockTheNextInTheQueue() {
     CallAttempt first = attempt(Kind.WRITE);
     CallAttempt impatient = attempt(Kind.WRITE);
     CallAttempt next = attempt(Kind.WRITE);
@@ -54,7 +54,7 @@ class StreamPermitsTest {
 
   @ParameterizedTest(name = "{1} of {0}")
   @CsvSource({"1, 1", "5, 2", "8, 4", "20, 10", "100, 76", "1000, 976"})
-  void callsLeaveRoomForAllProbesButGetHalfOfALowLimit(int limit, int calls) {
+  void reservesStreamsForProbesButGivesCallsHalfOfALowLimit(int limit, int calls) {
     StreamPermits limited = new StreamPermits(limit);
 
     long started = Stream.generate(() -> attempt(Kind.WRITE)).takeWhile(limited::acquire).count();

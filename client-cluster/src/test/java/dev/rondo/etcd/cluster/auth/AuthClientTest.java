@@ -80,7 +80,7 @@ class AuthClientTest {
   }
 
   @Test
-  void tellsTheStatus() {
+  void readsTheAuthStatus() {
     reply(
         AuthGrpc.getAuthStatusMethod(),
         AuthStatusResponse.newBuilder().setEnabled(true).setAuthRevision(12).build());
@@ -126,7 +126,7 @@ class AuthClientTest {
   }
 
   @Test
-  void looksAtUsersAndListsThem() {
+  void getsAndListsUsers() {
     reply(
         AuthGrpc.getUserGetMethod(),
         AuthUserGetResponse.newBuilder().addRoles("a").addRoles("b").build());
@@ -206,7 +206,7 @@ class AuthClientTest {
   }
 
   @Test
-  void readsPermissionsAsWhatTheyPermit() {
+  void normalizesTheRangesOfPermissionsAndDropsEmptyRanges() {
     replyToRoleGet(
         permission(0, "k", ""),
         permission(1, "a", "c"),
@@ -236,7 +236,7 @@ class AuthClientTest {
   }
 
   @Test
-  void aKindOfPermissionThatNobodyKnowsIsAMalformedAnswer() {
+  void anUnknownPermissionTypeIsAMalformedResponse() {
     assertThatThrownBy(() -> Permissions.fromWire(List.of(permission(7, "k", ""))))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.MALFORMED_RESPONSE))
@@ -244,7 +244,7 @@ class AuthClientTest {
   }
 
   @Test
-  void whatIsGoneAfterAnAttemptOfUnknownOutcomeWasTakenAway() {
+  void aDeleteOrRevokeSucceedsIfItsTargetIsGoneAfterAnUnknownOutcome() {
     calls.on(AuthGrpc.getUserDeleteMethod(), (e, request) -> fail(Code.USER_NOT_FOUND));
     calls.on(AuthGrpc.getRoleDeleteMethod(), (e, request) -> fail(Code.ROLE_NOT_FOUND));
     calls.on(AuthGrpc.getUserRevokeRoleMethod(), (e, request) -> fail(Code.ROLE_NOT_GRANTED));
@@ -261,7 +261,7 @@ class AuthClientTest {
   }
 
   @Test
-  void anotherFailureAfterAnAttemptOfUnknownOutcomeStaysAFailure() {
+  void otherErrorsAfterAnUnknownOutcomeStillFailTheCall() {
     calls.on(AuthGrpc.getUserDeleteMethod(), (e, request) -> fail(Code.ROLE_NOT_FOUND));
     calls.on(AuthGrpc.getUserAddMethod(), (e, request) -> fail(Code.USER_ALREADY_EXIST));
 

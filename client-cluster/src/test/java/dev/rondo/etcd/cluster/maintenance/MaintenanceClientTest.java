@@ -35,7 +35,7 @@ class MaintenanceClientTest {
   private final MaintenanceClient maintenance = new MaintenanceClient(calls);
 
   @Test
-  void readsTheStatusOfTheMemberNamed() {
+  void readsTheStatusOfTheGivenMember() {
     calls.reply(
         MaintenanceGrpc.getStatusMethod(),
         StatusResponse.newBuilder()
@@ -77,7 +77,7 @@ class MaintenanceClientTest {
   }
 
   @Test
-  void leavesEmptyWhatAnOldServerDoesNotTell() {
+  void statusFieldsThatAnOldServerOmitsAreEmpty() {
     calls.reply(MaintenanceGrpc.getStatusMethod(), StatusResponse.getDefaultInstance());
 
     MemberStatus status = maintenance.status(FIRST);
@@ -138,7 +138,7 @@ class MaintenanceClientTest {
   }
 
   @Test
-  void defragmentsTheMemberNamed() {
+  void defragmentsTheGivenMember() {
     calls.reply(MaintenanceGrpc.getDefragmentMethod(), DefragmentResponse.getDefaultInstance());
 
     maintenance.defragment(THIRD);
@@ -149,7 +149,7 @@ class MaintenanceClientTest {
   }
 
   @Test
-  void hashesTheMemberNamedUpToARevision() {
+  void hashesTheGivenMemberUpToARevision() {
     calls.reply(
         MaintenanceGrpc.getHashKVMethod(),
         HashKVResponse.newBuilder()
@@ -170,7 +170,7 @@ class MaintenanceClientTest {
   }
 
   @Test
-  void readsThatAMemberWasNeverCompacted() {
+  void hashKvReportsNoCompactRevisionIfTheMemberWasNeverCompacted() {
     calls.reply(
         MaintenanceGrpc.getHashKVMethod(),
         HashKVResponse.newBuilder().setCompactRevision(-1).build());
@@ -193,7 +193,7 @@ class MaintenanceClientTest {
   }
 
   @Test
-  void refusesToMoveTheLeaderToNobody() {
+  void moveLeaderRejectsMemberIdNone() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> maintenance.async().moveLeader(MemberId.NONE))
         .withMessage("target must be a valid member ID, but was 0");

@@ -71,7 +71,7 @@ class SnapshotDownloadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 31, 32, 33, 512, 4096, 3 * 4096, 1 << 20})
-  void writesWhatTheServerSendsInPiecesOfAnySize(int pieceSize) throws Exception {
+  void writesTheSnapshotFromChunksOfAnySize(int pieceSize) throws Exception {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
 
     deliver(whole(), pieceSize);
@@ -86,7 +86,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void asksTheMemberNamedWithOrWithoutALeader() {
+  void requestsTheSnapshotFromTheGivenMemberWithoutRequiringALeader() {
     maintenance.async().snapshot(ENDPOINT, file);
 
     assertThat(stream().member().map(MemberKey::endpoint)).contains(ENDPOINT);
@@ -97,7 +97,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void asksForThePieceAfterOnlyWhenOneIsWritten() {
+  void requestsTheNextChunkOnlyAfterWritingThePreviousChunk() {
     var seen = new ArrayList<String>();
     maintenance
         .async()
@@ -118,7 +118,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void tellsRevisionAndVersionWhereTheServerDoes() throws Exception {
+  void reportsTheRevisionAndVersionIfTheServerSendsThem() throws Exception {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
 
     stream()
@@ -135,7 +135,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void keepsTheFileForItsOwnerAlone() throws Exception {
+  void createsTheFileWithOwnerOnlyPermissions() throws Exception {
     Assumptions.assumeTrue(
         FileSystems.getDefault().supportedFileAttributeViews().contains("posix"),
         "needs POSIX permissions");
@@ -165,7 +165,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void letsTwoSnapshotsGoToOneFile() throws Exception {
+  void twoConcurrentSnapshotsToTheSameFileBothSucceed() throws Exception {
     var first = maintenance.async().snapshot(ENDPOINT, file);
     var firstStream = stream();
     var second = maintenance.async().snapshot(ENDPOINT, file);
@@ -182,7 +182,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void refusesDataThatTheDigestDoesNotFit() throws Exception {
+  void rejectsDataThatDoesNotMatchTheDigest() throws Exception {
     Files.writeString(file, "earlier");
     byte[] flipped = whole();
     flipped[5000] ^= 1;
@@ -202,7 +202,7 @@ class SnapshotDownloadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 31, 3 * 4096, 3 * 4096 + 31})
-  void refusesAnAnswerThatEndsTooSoon(int size) throws Exception {
+  void rejectsATruncatedSnapshot(int size) throws Exception {
     var failure = failureAfter(Arrays.copyOf(whole(), size));
 
     assertThat(failure.code()).isEqualTo(Code.MALFORMED_RESPONSE);
@@ -223,7 +223,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void removesWhatThereIsWhenTheStreamBreaks() {
+  void deletesThePartialFileWhenTheStreamFails() {
     var cut =
         EtcdException.of(
             Code.UNAVAILABLE,
@@ -243,7 +243,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void beginsAnewWhenTheTokenIsRefused() throws Exception {
+  void restartsTheDownloadWhenTheTokenIsRejected() throws Exception {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
     var refused = stream();
 
@@ -258,7 +258,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void endsWhenOneTokenAfterAnotherIsRefusedOrTheFirstOneMidway() {
+  void failsIfTheTokenIsRejectedRepeatedlyOrDuringTheDownload() {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
     for (int i = 0; i <= TokenRefusal.MAX_TOKEN_RENEWALS; i++) {
       assertThat(snapshot).isNotDone();
@@ -283,7 +283,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void endsTheStreamWhenItCannotMakeTheFile() throws Exception {
+  void cancelsTheStreamIfTheFileCannotBeCreated() throws Exception {
     Path vanished = Files.createDirectory(folder.resolve("vanished"));
     var snapshot = maintenance.async().snapshot(ENDPOINT, vanished.resolve("backup.db"));
     Files.delete(vanished);
@@ -299,7 +299,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void endsTheStreamWhenItCannotGoOnWriting() {
+  void cancelsTheStreamIfWritingToTheFileFails() {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
     stream().deliver(piece(DATA, 0, 4096));
 
@@ -338,7 +338,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void endsTheStreamAndRemovesWhatThereIsWhenCancelled() {
+  void cancelsTheStreamAndDeletesThePartialFileWhenCancelled() {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
     deliver(DATA, 4096);
 
@@ -353,7 +353,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void endsTheStreamAndRemovesWhatThereIsWhenInterrupted() {
+  void cancelsTheStreamAndDeletesThePartialFileWhenInterrupted() {
     var thrown = new AtomicReference<EtcdException>();
     var caller =
         new Thread(
@@ -390,7 +390,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void goesOnForAsLongAsPiecesCome() throws Exception {
+  void doesNotTimeOutWhileChunksKeepArriving() throws Exception {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
 
     for (int i = 0; i < DATA.length + 32; i += 1024) {
@@ -403,7 +403,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void takesNoSlowListenerForASilentServer() {
+  void aSlowProgressListenerDoesNotCauseATimeout() {
     var snapshot =
         maintenance
             .async()
@@ -419,7 +419,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void refusesWhatCannotBeAFile() {
+  void rejectsADirectoryOrAPathInAMissingDirectory() {
     for (Path wrong : List.of(folder, folder.resolve("missing/backup.db"))) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> maintenance.async().snapshot(ENDPOINT, wrong))
@@ -477,7 +477,7 @@ class SnapshotDownloadTest {
 
   @ParameterizedTest
   @ValueSource(longs = {-1, 1, 2, 3, Long.MAX_VALUE})
-  void keepsABackupWhosePagesMakeNoSense(long child) throws Exception {
+  void keepsASnapshotWithInvalidPagesAndReportsNoRevision(long child) throws Exception {
     ByteBuffer database = ByteBuffer.wrap(DATA.clone()).order(ByteOrder.LITTLE_ENDIAN);
     database.position(16).putInt(0xed0cdaed).putInt(2).putInt(4096).putInt(0).putLong(1);
     // Page 1, the root, is a branch with one element, which has an empty key.

@@ -53,7 +53,7 @@ class SnapshotOverConnectionTest {
   }
 
   @Test
-  void endsWithTheErrorOfTheServer() {
+  void failsWithTheServersErrorCode() {
     var snapshot = begun();
 
     server
@@ -66,7 +66,7 @@ class SnapshotOverConnectionTest {
   }
 
   @Test
-  void endsWithTheServer() {
+  void failsWhenTheServerStops() {
     var snapshot = begun();
 
     server.stop();
@@ -76,7 +76,7 @@ class SnapshotOverConnectionTest {
   }
 
   @Test
-  void endsWithTheConnection() {
+  void failsWhenTheConnectionIsClosed() {
     var snapshot = begun();
 
     connection.close();
@@ -97,7 +97,7 @@ class SnapshotOverConnectionTest {
   }
 
   @Test
-  void cancelsTheCallOfTheServer() {
+  void cancellingTheFutureCancelsTheCallOnTheServer() {
     begun().cancel(true);
 
     assertThat(folder).isEmptyDirectory();
@@ -105,7 +105,7 @@ class SnapshotOverConnectionTest {
   }
 
   @Test
-  void failsAtOnceWhereNothingCanBeReached() {
+  void failsWithUnavailableIfTheEndpointIsDisconnected() {
     server.stop();
     await().until(() -> connection.endpoints().get(0).state() == EndpointStatus.State.DISCONNECTED);
 
@@ -117,7 +117,7 @@ class SnapshotOverConnectionTest {
   }
 
   @Test
-  void givesUpOnAServerThatSaysNothing() {
+  void timesOutIfTheServerSendsNothing() {
     server.on(MaintenanceGrpc.getSnapshotMethod(), (request, call) -> {});
 
     var snapshot =

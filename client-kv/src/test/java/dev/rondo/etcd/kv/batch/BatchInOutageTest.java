@@ -52,7 +52,7 @@ class BatchInOutageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aCancelledCallIsNeverSentAndTheOthersGoOn(boolean isExactlyOnce) {
+  void aCancelledCallIsNeverSentAndTheOthersSucceed(boolean isExactlyOnce) {
     AsyncKvClient kv = inOutage(isExactlyOnce);
     List<CompletableFuture<?>> puts = burst(i -> kv.put("key" + i, ""));
     cluster.advance(ofMillis(100)); // the batch waits for a connection
@@ -70,7 +70,7 @@ class BatchInOutageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void eachCallEndsAsTheFirstOneDoesWhichWentAlone(boolean isExactlyOnce) {
+  void aBatchedCallFailsLikeAnUnbatchedCall(boolean isExactlyOnce) {
     AsyncKvClient kv = inOutage(isExactlyOnce);
     List<IntFunction<CompletableFuture<?>>> kinds =
         List.of(
@@ -95,7 +95,7 @@ class BatchInOutageTest {
   }
 
   @Test
-  void callsWithOtherTimeoutsEndAtTheirOwn() {
+  void eachCallKeepsItsOwnTimeout() {
     AsyncKvClient kv = inOutage(false);
     AsyncKvClient hasty = kv.with(call -> call.timeout(ofMillis(200)));
     List<CompletableFuture<?>> puts = burst(i -> (i % 2 == 0 ? hasty : kv).put("key" + i, ""));

@@ -55,7 +55,7 @@ public class BatchRacesTest {
           batchEnds::incrementAndGet);
 
   @Test
-  void theOtherCallIsAppliedOnceWheneverOneGivesUp() {
+  void aCallIsAppliedOnceNoMatterWhenAnotherInItsBatchIsCancelled() {
     Races.explore(getClass(), 150, "startAndRespond", "cancelFirst");
   }
 

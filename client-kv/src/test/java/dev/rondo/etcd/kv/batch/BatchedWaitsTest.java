@@ -60,7 +60,7 @@ class BatchedWaitsTest {
 
   @ParameterizedTest
   @MethodSource("situations")
-  void callsWaitNoLongerAndFailNoMoreOften(Situation situation) {
+  void batchingKeepsLatencyAndFailuresWithinToleranceOfUnbatchedCalls(Situation situation) {
     CallWaits alone = CallWaits.NONE;
     CallWaits batched = CallWaits.NONE;
 

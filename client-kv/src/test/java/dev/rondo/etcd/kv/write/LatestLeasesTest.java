@@ -21,7 +21,7 @@ class LatestLeasesTest {
   private final List<Long> released = new ArrayList<>();
 
   @Test
-  void allButTheNewestFormerLeasesAreReleasedAtOnceAndTheseAfterTheirGrace() {
+  void onlyTheNewestReplacedLeasesGetAGracePeriodBeforeRelease() {
     LongStream.range(0, 500).forEach(revision -> write("key", 0, revision));
 
     time.advance(LatestLeases.GRACE.minusNanos(1));
@@ -30,7 +30,7 @@ class LatestLeasesTest {
   }
 
   @Test
-  void theEarlierWriteLosesItsKeyEvenIfItsResponseComesLater() {
+  void releasesTheLeaseOfTheEarlierWriteEvenIfItsResponseComesLater() {
     write("key", 0, 8);
     write("key", 0, 7);
 
@@ -38,7 +38,7 @@ class LatestLeasesTest {
   }
 
   @Test
-  void aWriteAfterARestoreIsLaterDespiteItsRevision() {
+  void aWriteAfterARestoreCountsAsNewerDespiteItsLowerRevision() {
     write("key", 0, 8);
     write("key", 1, 2);
 
@@ -46,7 +46,7 @@ class LatestLeasesTest {
   }
 
   @Test
-  void aLeaseThatHasExpiredCostsNoRequest() {
+  void doesNotReleaseAnExpiredLease() {
     write("key", 0, 1);
     time.advance(Duration.ofSeconds(59));
     write("key", 0, 2);

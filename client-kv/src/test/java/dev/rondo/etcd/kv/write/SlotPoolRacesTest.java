@@ -40,7 +40,7 @@ public class SlotPoolRacesTest {
   }
 
   @Test
-  void aSlotThatIsHandedToAWriteThatGivesUpReturnsToThePool() {
+  void aSlotHandedToAnAbandonedWriteReturnsToThePool() {
     Races.explore(getClass(), 60, "acquireAndGiveUp", "acquireAndRelease");
   }
 

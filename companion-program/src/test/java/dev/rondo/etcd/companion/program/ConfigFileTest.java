@@ -87,7 +87,7 @@ class ConfigFileTest {
   }
 
   @Test
-  void theFileReplacesTheFlagsOfEtcdButNotThoseOfTheCompanion() throws IOException {
+  void theFileOverridesEtcdFlagsButNotCompanionFlags() throws IOException {
     var invocation =
         invocation("name: a".getBytes(UTF_8), "drill", "--log-level=warn", "--clients=7");
 
@@ -133,7 +133,7 @@ class ConfigFileTest {
       client-transport-security: {auto-tls: yes}    | --auto-tls is refused
       client-transport-security: {cert-file: a.pem} | --cert-file needs --key-file
       """)
-  void refusesWithTheReason(String text, String reason) throws IOException {
+  void rejectsAnInvalidFileAndGivesTheReason(String text, String reason) throws IOException {
     var invocation = invocation(text.replace('~', '\n').getBytes(ISO_8859_1));
 
     assertThatThrownBy(() -> invocation.parse().cluster())
@@ -143,7 +143,7 @@ class ConfigFileTest {
   }
 
   @Test
-  void aMissingFileIsNamed() {
+  void reportsThePathOfAMissingFile() {
     var file = folder.resolve("missing.yml").toString();
     var invocation = new Invocation(List.of(), Map.of("ETCD_CONFIG_FILE", file));
 

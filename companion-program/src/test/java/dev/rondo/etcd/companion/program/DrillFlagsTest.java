@@ -13,20 +13,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DrillFlagsTest {
   @Test
-  void faultsRunAsGivenOrElseAll() {
+  void selectsTheGivenFaultsInOrderOrAllByDefault() {
     assertThat(parse("drill").faults()).containsExactly(DrillFault.values());
     assertThat(parse("drill --faults=rolling-restart,leader-killed").faults())
         .containsExactly(DrillFault.ROLLING_RESTART, DrillFault.LEADER_KILLED);
   }
 
   @Test
-  void aSlowMemberMayGetATenthOfTheCallsOrTheShareThatIsGiven() {
+  void maxSlowDefaultsToTenPercentAndCanBeOverridden() {
     assertThat(parse("drill --faults=follower-slow").maxSlowPercent()).isEqualTo(10);
     assertThat(parse("drill --max-slow=100").maxSlowPercent()).isEqualTo(100);
   }
 
   @Test
-  void aSlowMemberMayGetAnyShareIfTheFrontChoosesTheMemberOfEachCall() {
+  void maxSlowDefaultsToAHundredPercentBehindAnL7Balancer() {
     assertThat(parse("drill --front=requests").maxSlowPercent()).isEqualTo(100);
     assertThat(parse("drill --front=requests --max-slow=50").maxSlowPercent()).isEqualTo(50);
     assertThat(parse("drill --front=connections").maxSlowPercent()).isEqualTo(10);

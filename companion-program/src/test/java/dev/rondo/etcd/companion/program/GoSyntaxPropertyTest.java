@@ -32,7 +32,8 @@ class GoSyntaxPropertyTest extends ParserContract {
   }
 
   @Property(seed = SEED, tries = 100)
-  void readsUpToADayToTheNanosecond(@ForAll @LongRange(max = 86_400_000_000_000L) long nanos) {
+  void parsesDurationsUpToADayWithNanosecondPrecision(
+      @ForAll @LongRange(max = 86_400_000_000_000L) long nanos) {
     Duration duration = Duration.ofNanos(nanos);
 
     assertThat(

@@ -66,7 +66,7 @@ class InvocationTest {
       --cert-file=a.pem --cipher-suites=A        | --cipher-suites is refused
       --initial-cluster=a=http://a:1,,b=http://b:1, | use --members to set their number
       """)
-  void refusesWithTheReason(String arguments, String reason) {
+  void rejectsInvalidFlagsAndGivesTheReason(String arguments, String reason) {
     assertThatThrownBy(() -> invocation(arguments, Map.of()).parse().cluster())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason)
@@ -74,7 +74,7 @@ class InvocationTest {
   }
 
   @Test
-  void tellsAllRefusalsAtOnce() {
+  void reportsAllInvalidFlagsAtOnce() {
     var arguments =
         "--one secret --auto-tls --snapshot-count=many --two --discovery=a --members=3"
             + " --listen-client-urls=a --advertise-client-urls=b --key-file=c --auth-token=jwt"
@@ -99,7 +99,7 @@ class InvocationTest {
   }
 
   @Test
-  void aLimitOfRequestsThatIsTooHighIsLoweredWithAWarning() {
+  void capsMaxRequestBytesWithAWarning() {
     var invocation = invocation("--max-request-bytes=10737418240", Map.of());
 
     invocation.parse().cluster();
@@ -141,7 +141,7 @@ class InvocationTest {
 
   @ParameterizedTest
   @CsvSource({"--name=a, true", "--unsafe-no-fsync, true", "--unsafe-no-fsync=false, false"})
-  void variablesSetFlags(String arguments, boolean isUnsafe) {
+  void environmentVariablesSetFlags(String arguments, boolean isUnsafe) {
     var variables =
         Map.of("ETCD_DATA_DIR", "kept", "ETCD_UNSAFE_NO_FSYNC", "1", "ETCD_MEMBERS", "");
 
@@ -152,7 +152,7 @@ class InvocationTest {
   }
 
   @Test
-  void namesVariablesButNotTheirValues() {
+  void messagesIncludeEnvironmentVariableNamesButNotTheirValues() {
     var invocation =
         invocation("--members=1", Map.of("ETCD_VERSION", "3.5", "ETCD_NAME", "a", "HOME", "b"));
 
@@ -179,7 +179,7 @@ class InvocationTest {
 
   @ParameterizedTest
   @CsvSource({"1h30m, PT1H30M", "1.5s, PT1.5S", "250ms, PT0.25S"})
-  void readsDurationsOfGo(String text, Duration duration) {
+  void parsesGoDurations(String text, Duration duration) {
     assertThat(GoSyntax.duration(text)).isEqualTo(duration);
   }
 
@@ -199,7 +199,7 @@ class InvocationTest {
   }
 
   @Test
-  void theBannerOffersTheFront() {
+  void theBannerShowsTheLoadBalancerUrl() {
     var front = List.of("http://0.0.0.0:23790");
     var urls = new Banner.ServedUrls(List.of("http://0.0.0.0:2379"), List.of(), List.of(), front);
 

@@ -39,14 +39,14 @@ class SetUpsTest {
         "--auth-token=simple --auth-token-ttl=0 --bcrypt-cost=4",
         "--wal-dir=/wal --cipher-suites=TLS_AES_128_GCM_SHA256 --tls-min-version=TLS1.3"
       })
-  void startsAndServes(String setUp) throws Exception {
+  void startsAndServesWithCommonEtcdFlagsAndEnvironmentVariables(String setUp) throws Exception {
     try (var cluster = parse(setUp).cluster().start()) {
       assertThat(post(cluster, "put", PUT).statusCode()).isEqualTo(200);
     }
   }
 
   @Test
-  void theLimitsOfRequestsAreThoseOfTheFlags() throws Exception {
+  void appliesTheRequestLimitFlags() throws Exception {
     try (var cluster = parse("--max-txn-ops=200 --max-request-bytes=2000000").cluster().start()) {
       assertThat(post(cluster, "txn", reads(200)).statusCode()).isEqualTo(200);
       assertThat(post(cluster, "txn", reads(201)).body()).contains("too many operations");
@@ -65,7 +65,7 @@ class SetUpsTest {
   }
 
   @Test
-  void onlyPagesOfTheGivenOriginsMayCall() throws Exception {
+  void allowsOnlyTheConfiguredCorsOrigins() throws Exception {
     try (var cluster = parse("--cors=http://a.invalid:1,https://b.invalid").cluster().start()) {
       var allowed = post(cluster, "put", PUT, "Origin", "https://b.invalid");
 
@@ -77,7 +77,7 @@ class SetUpsTest {
   }
 
   @Test
-  void oneListenUrlForEachMemberKeepsItsMeaning() {
+  void assignsOneListenUrlToEachMemberIfTheirCountsMatch() {
     var flags = parse("--members=2 --listen-client-urls=http://127.0.0.1:0,http://localhost:0");
 
     try (var cluster = flags.cluster().start()) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PasswordHashesTest {
   @Test
-  void aHashHasEtcdsCostAndASaltOfItsOwn() {
+  void usesEtcdsBcryptCostAndAFreshSalt() {
     var hash = PasswordHashes.hash("secret");
 
     assertThat(hash.getBcrypt()).startsWith("$2a$10$");

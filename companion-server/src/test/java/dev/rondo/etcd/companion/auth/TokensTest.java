@@ -16,7 +16,7 @@ class TokensTest {
       new Tokens(Duration.ofSeconds(10), () -> TimeUnit.SECONDS.toNanos(seconds.get()));
 
   @Test
-  void aTokenLastsItsTimeToLiveAfterItsLastUse() {
+  void aTokenExpiresOneTtlAfterItsLastUse() {
     tokens.add(FIRST, "alice");
     tokens.add(SECOND, "bob");
 
@@ -30,7 +30,7 @@ class TokensTest {
   }
 
   @Test
-  void aLoginThatIsAppliedLateIsForgottenToo() {
+  void forgettingTokensAlsoCoversAnEarlierLoginThatIsAppliedLater() {
     tokens.forgetThrough(1);
 
     tokens.add(FIRST, "alice");

@@ -38,14 +38,14 @@ final class NetworkTest {
   }
 
   @Test
-  void carriesTheAnswerBack() throws Exception {
+  void returnsTheResponseToTheCaller() throws Exception {
     callee.answer.complete("answer");
 
     assertThat(get(call())).isEqualTo("answer");
   }
 
   @Test
-  void carriesAFailureBackAsItIs() {
+  void returnsAFailureToTheCallerUnchanged() {
     var failure = new IllegalStateException("of the callee");
     callee.answer.completeExceptionally(failure);
 
@@ -75,7 +75,7 @@ final class NetworkTest {
   }
 
   @Test
-  void deliversButLosesTheAnswerIfOnlyTheWayBackIsCut() {
+  void deliversTheRequestButLosesTheResponseIfOnlyTheReturnLinkIsCut() {
     network.cut(2, 1);
 
     assertThatThrownBy(() -> get(call())).isInstanceOf(AnswerLostException.class);
@@ -83,7 +83,7 @@ final class NetworkTest {
   }
 
   @Test
-  void losesTheAnswerOfACallUnderWayWhenItsWayBackIsCut() throws Exception {
+  void losesTheResponseOfAnInFlightCallWhenTheReturnLinkIsCut() throws Exception {
     var call = call();
     get(callee.called);
 
@@ -95,7 +95,7 @@ final class NetworkTest {
   }
 
   @Test
-  void keepsTheAnswerOfACallUnderWayWhenTheWayThereIsCut() throws Exception {
+  void deliversTheResponseOfAnInFlightCallWhenTheRequestLinkIsCut() throws Exception {
     var call = call();
     get(callee.called);
 
@@ -117,7 +117,7 @@ final class NetworkTest {
   }
 
   @Test
-  void losesWhatIsUnderWayToAMemberThatGoesDown() throws Exception {
+  void failsInFlightAndLaterCallsToAMemberThatGoesDown() throws Exception {
     var call = call();
     get(callee.called);
 
@@ -128,7 +128,7 @@ final class NetworkTest {
   }
 
   @Test
-  void aDelayedLinkHoldsUpNoOther() throws Exception {
+  void aDelayedLinkDoesNotBlockOtherLinks() throws Exception {
     callee.answer.complete("answer");
     network.delay(1, 2, Duration.ofMinutes(1), Duration.ZERO);
     for (int waiting = 0; waiting < 100; waiting++) {
@@ -153,7 +153,7 @@ final class NetworkTest {
   }
 
   @Test
-  void losesWhatIsUnderWayWhenItIsClosed() throws Exception {
+  void failsInFlightAndLaterCallsWhenClosed() throws Exception {
     var call = call();
     get(callee.called);
 
@@ -164,7 +164,7 @@ final class NetworkTest {
   }
 
   @Test
-  void aMemberIsAttachedOnce() {
+  void rejectsAttachingAMemberTwice() {
     assertThatThrownBy(() -> network.attach(2, callee))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("member 2 is attached already");

@@ -36,8 +36,8 @@ class ConsoleFaultsTest {
       delay?millis=200, 'delayMillis':200, is delayed already,  heal
       slow?millis=150,  'slowMillis':150,  is slow already,     heal
       """)
-  void ofTwoEqualFaultsOneIsRefused(String fault, String state, String reason, String cure)
-      throws IOException {
+  void rejectsOneOfTwoIdenticalConcurrentFaults(
+      String fault, String state, String reason, String cure) throws IOException {
     try (var cluster = start(1)) {
       var console = new ConsoleClient(cluster);
 
@@ -76,7 +76,7 @@ class ConsoleFaultsTest {
   }
 
   @Test
-  void theStreamHasEachEventOnce() throws IOException {
+  void theEventStreamDeliversEachEventOnce() throws IOException {
     try (var cluster = start(1);
         var stream = new ConsoleClient(cluster).send("GET /events")) {
       var frames = ConsoleClient.frames(stream);

@@ -52,7 +52,7 @@ class ConsoleRefusalsTest {
       GET /../page.js                           | 404 | no such path
       nonsense                                  | 400 | not valid HTTP
       """)
-  void aWrongRequestChangesNothing(String request, String status, String reason)
+  void rejectsAnInvalidRequestAndChangesNothing(String request, String status, String reason)
       throws IOException {
     var before = console.call("GET /members");
 
@@ -68,7 +68,7 @@ class ConsoleRefusalsTest {
     "Authorization: Bearer test-toke, the token is wrong",
     "Authorization: Bearer TEST-TOKEN, the token is wrong"
   })
-  void withoutTheTokenOneCanOnlyLook(String header, String reason) throws IOException {
+  void accessIsReadOnlyWithoutAValidToken(String header, String reason) throws IOException {
     assertThat(console.call("POST /members/m0/kill", header)).startsWith("401").contains(reason);
 
     assertThat(console.call("GET /members", header)).contains("'running':true");
@@ -85,7 +85,8 @@ class ConsoleRefusalsTest {
     "Host: localhost.other.test, the host must be",
     "Host:, the host must be"
   })
-  void anotherSiteCanNeitherLookNorAct(String header, String reason) throws IOException {
+  void rejectsCrossSiteRequestsAndForeignHostHeaders(String header, String reason)
+      throws IOException {
     for (var request : List.of("POST /members/m0/kill", "GET /members", "GET /events")) {
       assertThat(console.call(request, header)).startsWith("403").contains(reason);
     }
@@ -116,7 +117,7 @@ class ConsoleRefusalsTest {
   }
 
   @Test
-  void aPortInUseIsNamed() {
+  void reportsAPortThatIsInUse() {
     assertThatThrownBy(CompanionCluster.builder().console(console.port(), "a")::start)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageStartingWith("the console cannot listen on 127.0.0.1:" + console.port());

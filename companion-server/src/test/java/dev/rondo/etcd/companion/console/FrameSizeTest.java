@@ -16,7 +16,7 @@ class FrameSizeTest {
           new MemberSnapshot("m0", "", true, true, false, false, Duration.ZERO, 0, 0, 0, Map.of()));
 
   @Test
-  void aCrowdOfCallsMakesFewMarksAndRowsButHidesNoSlowOrFailedCall() {
+  void staysSmallWithManyCallsButStillShowsSlowAndFailedCalls() {
     var calls = new ArrayList<RecordedCall>();
     for (long i = 1; i <= 100_000; i++) { // within a second, 1 to 100 ms each
       long end = i * 10_000;

@@ -36,7 +36,7 @@ final class DamagedFilesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 4096})
-  void anEndThatIsCutOffAnywhereOrZeroedIsRepaired(int zeros) throws IOException {
+  void repairsATruncatedOrZeroedJournalTailAfterACrash(int zeros) throws IOException {
     for (int length = 0; length <= 3 * RECORD; length++) {
       var disk = crashed.afterPowerCut();
       disk.put(JOURNAL, Arrays.copyOf(Arrays.copyOf(disk.bytes(JOURNAL), length), length + zeros));
@@ -48,14 +48,14 @@ final class DamagedFilesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 4096})
-  void afterACleanStopAnEndThatIsCutOffAnywhereOrZeroedIsRefused(int zeros) throws IOException {
+  void rejectsATruncatedOrZeroedJournalTailAfterACleanStop(int zeros) throws IOException {
     for (int length = 0; length < 3 * RECORD; length++) {
       assertCutRefused(closed.afterPowerCut(), length, zeros);
     }
   }
 
   @Test
-  void whatACleanStopLeftIsStillDemandedAfterTheNextCrash() throws IOException {
+  void detectsLostEntriesFromBeforeACleanStopEvenAfterALaterCrash() throws IOException {
     try (var member = new JournaledLedger(closed)) {
       member.commit(1);
 
@@ -64,7 +64,7 @@ final class DamagedFilesTest {
   }
 
   @Test
-  void whatAStartHasRestoredIsDemandedAfterTheNextCrash() throws IOException {
+  void detectsTheLossOfAlreadyRestoredEntriesAfterALaterCrash() throws IOException {
     try (var unused = new JournaledLedger(crashed)) {
       assertCutRefused(crashed.afterPowerCut(), 2 * RECORD, 0);
     }
@@ -93,7 +93,7 @@ final class DamagedFilesTest {
   }
 
   @Test
-  void afterACleanEndAnyFlippedByteOfTheLastEntryIsRefusedToo() throws IOException {
+  void afterACleanStopAnyFlippedByteOfTheLastEntryIsRefusedToo() throws IOException {
     for (int at = 2 * RECORD; at < 3 * RECORD; at++) {
       assertFlipRefused(closed, JOURNAL, at, " is damaged at byte 66");
     }
@@ -107,7 +107,7 @@ final class DamagedFilesTest {
   }
 
   @Test
-  void theEndOfAnOlderSegmentIsTheMiddle() throws IOException {
+  void rejectsDamageAtTheEndOfAnOlderSegment() throws IOException {
     crashed.put(new JournalSegment(6).name(), new byte[0]);
 
     assertFlipRefused(crashed, JOURNAL, 3 * RECORD - 1, " is damaged at byte 66");
@@ -153,7 +153,8 @@ final class DamagedFilesTest {
     "founders=1, founders=2, companion.properties is damaged",
     "entries=5, entries=4, companion.properties is damaged"
   })
-  void anotherIdentityIsRefused(String before, String after, String reason) throws IOException {
+  void rejectsAnAlteredIdentityFileOrANewerFormat(String before, String after, String reason)
+      throws IOException {
     var text = new String(closed.bytes(IdentityFile.NAME), UTF_8);
     closed.put(IdentityFile.NAME, text.replace(before, after).getBytes(UTF_8));
 

@@ -23,13 +23,13 @@ final class DiskJournalTest {
   private record PowerCut(ForgetfulDisk left, int acknowledged) {}
 
   @Test
-  void aPowerCutAtAnyStepLosesNothingThatWasKept() throws IOException {
+  void aPowerCutAtAnyStepLosesNoAcknowledgedEntry() throws IOException {
     check(cutAtEachStep());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {".journal", ".tmp", "."})
-  void powerCutsRevealAMissingForce(String suffix) throws IOException {
+  void simulatedPowerCutsRevealAMissingFsync(String suffix) throws IOException {
     disk.ignoreForces(name -> name.endsWith(suffix));
 
     var cuts = cutAtEachStep();
@@ -74,7 +74,7 @@ final class DiskJournalTest {
   }
 
   @Test
-  void entriesThatAreCommittedTogetherShareOneForce() throws IOException {
+  void entriesThatAreCommittedTogetherShareOneFsync() throws IOException {
     try (var member = new JournaledLedger(disk)) {
       int before = disk.forces();
 
@@ -85,7 +85,7 @@ final class DiskJournalTest {
   }
 
   @Test
-  void entriesAreKeptWhileASnapshotIsWrittenAndTheNextOneFollows() throws IOException {
+  void persistsEntriesWhileASnapshotIsWrittenAndThenTakesTheNextSnapshot() throws IOException {
     try (var member = new JournaledLedger(disk)) {
       var release = new CompletableFuture<Void>();
       member.ledger.whileSaving = release::join;
@@ -119,7 +119,7 @@ final class DiskJournalTest {
   }
 
   @Test
-  void aSnapshotIsDueByEntriesOrByBytesThatGrowWithTheLastOne() {
+  void aSnapshotIsDueByEntryCountOrByBytesRelativeToTheLastSnapshot() {
     var settings = new JournalSettings(true, 100, failure -> {});
 
     assertThat(settings.isSnapshotDue(99, 31 * MB, 0)).isFalse();

@@ -17,7 +17,7 @@ final class OlderFormatTest {
   private static final String IDENTITY = "format=1\nfounders=1\nchecksum=90f599e3\n";
 
   @Test
-  void aPowerCutAtAnyStepLosesNothingAndLeavesNoNewEntryUnderTheOldNumber() throws IOException {
+  void aPowerCutDuringTheUpgradeLosesNothingAndLeavesNoNewEntryInTheOldFormat() throws IOException {
     var disk = stoppedInFormat1(3);
     var cuts = powerCutsOf(disk);
 
@@ -45,7 +45,7 @@ final class OlderFormatTest {
   }
 
   @Test
-  void aDirectoryWithoutEntriesIsCreatedAgainWhereverThePowerIsCut() throws IOException {
+  void aDirectoryWithoutEntriesIsRecreatedDespiteAPowerCutAtAnyStep() throws IOException {
     var disk = stoppedInFormat1(0);
     var cuts = powerCutsOf(disk);
 

@@ -38,7 +38,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void drawsAnIdIfThereIsNone() {
+  void generatesALeaseIdIfNoneIsGiven() {
     var first = done(engine.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(10).build()));
     var second = done(engine.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(10).build()));
 
@@ -47,7 +47,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void grantsAtLeastTheShortestTtlAndEachIdOnce() {
+  void enforcesTheTtlLimitsAndRejectsADuplicateId() {
     assertThat(member.grant(7, 1)).isEqualTo(2);
     assertRefused(
         engine.leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(9).build()),
@@ -96,7 +96,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void aRevokeOfALeaseWithoutKeysIsNoNewRevision() {
+  void revokingALeaseWithoutKeysCreatesNoRevision() {
     member.grant(7, 10);
 
     var revoked =
@@ -106,7 +106,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void leasesThatRunOutAreRevoked() {
+  void revokesExpiredLeases() {
     member.grant(7, 10);
     member.grant(8, 30);
     member.put("a", "1", 7);
@@ -124,7 +124,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void manyLeasesThatRunOutTogetherAreGoneSoon() {
+  void promptlyRevokesManyLeasesThatExpireTogether() {
     for (int i = 1; i <= 10_000; i++) {
       member.grant(i, 10);
     }
@@ -135,7 +135,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void renewedLeasesLiveOn() {
+  void renewedLeasesDoNotExpire() {
     member.grant(7, 10);
     for (int i = 0; i < 5; i++) {
       member.time.advance(Duration.ofSeconds(6));
@@ -147,7 +147,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void aLeaseThatIsNotThereHasNoTime() {
+  void anUnknownLeaseHasTtlZeroOnRenewalAndMinusOneOnLookup() {
     assertThat(renew(9)).isZero();
     assertThat(times(9).getTTL()).isEqualTo(-1);
     assertThat(times(9).getID()).isEqualTo(9);
@@ -155,7 +155,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void aLeaderThatIsNotSureToBeOneDoesNotSayThatALeaseIsGone() {
+  void confirmsItsLeadershipBeforeReportingALeaseAsGone() {
     member.grant(7, 10);
     consensus.holds = true; // so that nothing is revoked
     member.time.advance(Duration.ofSeconds(11));
@@ -184,7 +184,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void aKeyIsTheLeasesRightAfterItsPutWasCommitted() {
+  void timeToLiveListsAKeyRightAfterItsPutWasCommitted() {
     member.grant(7, 10);
     consensus.unapplied = 1;
     var request = LeaseTimeToLiveRequest.newBuilder().setID(7).setKeys(true).build();
@@ -197,7 +197,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void followersAskTheLeader() {
+  void aFollowerForwardsRenewalsToTheLeader() {
     consensus.others =
         (to, request) -> {
           assertThat(to).isEqualTo(OTHER);
@@ -213,7 +213,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void asksTheNewLeaderWhenTheOldOneIsNone() {
+  void retriesAPendingRenewalAfterALeaderChange() {
     member.grant(7, 10);
     consensus.follow(OTHER, 3); // who does not answer
     var renewal = engine.leaseRenew(7);
@@ -227,7 +227,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void withoutALeaderThereIsNoAnswer() {
+  void aRenewalFailsWithoutALeader() {
     consensus.loseLeader();
     var renewal = engine.leaseRenew(7);
 
@@ -237,7 +237,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void aLeaderThatDoesNotAnswerTimesOut() {
+  void aRenewalTimesOutIfTheLeaderDoesNotRespond() {
     consensus.follow(OTHER, 3);
     var renewal = engine.leaseRenew(7);
 
@@ -247,7 +247,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void onlyTheLeaderRevokesAndANewOneGivesMoreTime() {
+  void onlyTheLeaderRevokesLeasesAndANewLeaderExtendsThem() {
     member.grant(7, 10);
     consensus.follow(OTHER, 3);
     member.time.advance(Duration.ofSeconds(60));
@@ -262,7 +262,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void aLeaderInANewTermTakesItsClockForOutdated() {
+  void aLeaderResetsLeaseTtlsInANewTerm() {
     member.grant(7, 10);
     member.time.advance(Duration.ofSeconds(8));
 
@@ -272,7 +272,7 @@ class EngineLeaseTest {
   }
 
   @Test
-  void remainingTimesOfLongLeasesGoThroughTheLog() {
+  void checkpointsTheRemainingTtlOfLongLeases() {
     member.grant(7, 1000);
     member.time.advance(Duration.ofMinutes(6));
     assertThat(member.leases.hasCheckpoint(7)).isTrue();

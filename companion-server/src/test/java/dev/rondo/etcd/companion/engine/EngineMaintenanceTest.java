@@ -37,7 +37,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void statusTellsWhereThisMemberStands() {
+  void statusReportsRevisionRaftStateAndDatabaseSize() {
     member.put("a", "1");
 
     var status = done(engine.status());
@@ -55,7 +55,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void statusTellsWhatIsWrong() {
+  void statusReportsAMissingLeaderAndAlarms() {
     alarm(AlarmAction.ACTIVATE, AlarmType.NOSPACE);
     member.consensus.loseLeader();
 
@@ -64,7 +64,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void alarmsAreRaisedListedAndEnded() {
+  void activatesListsAndDeactivatesAlarms() {
     assertThat(alarm(AlarmAction.ACTIVATE, AlarmType.NOSPACE).getAlarmsCount()).isOne();
     var listed = alarm(AlarmAction.GET, AlarmType.NONE);
     assertThat(listed.getAlarms(0).getMemberID()).isEqualTo(7);
@@ -75,7 +75,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void withoutSpaceNothingGrows() {
+  void theNoSpaceAlarmRejectsPutsAndLeaseGrantsButAllowsDeletes() {
     member.put("a", "1");
     alarm(AlarmAction.ACTIVATE, AlarmType.NOSPACE);
     var put = RequestOp.newBuilder().setRequestPut(putOf("b", "1"));
@@ -95,7 +95,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void whenCorruptNothingChangesButReadsGoOn() {
+  void theCorruptAlarmRejectsWritesButAllowsReads() {
     member.grant(7, 10);
     alarm(AlarmAction.ACTIVATE, AlarmType.CORRUPT);
     var delete = RequestOp.newBuilder().setRequestDeleteRange(deleteOf("z"));
@@ -112,7 +112,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void hashesTellUpToWhereTheyGo() {
+  void hashesUpToTheRequestedRevisionAndRejectsAFutureRevision() {
     member.put("a", "1");
     member.put("a", "2");
 
@@ -130,7 +130,7 @@ class EngineMaintenanceTest {
   }
 
   @Test
-  void aPhysicalCompactionIsAnsweredWhenNothingOfThePastIsLeft() {
+  void physicalCompactionAndDefragmentationShrinkTheDatabase() {
     for (int i = 0; i < 100; i++) {
       member.put("a", "1");
     }

@@ -64,7 +64,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void innerAnswersTellNothingButTheirRevision() {
+  void innerResponseHeadersContainOnlyTheRevision() {
     var response =
         run(
             success(
@@ -115,7 +115,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void aBranchThatChangesNothingIsNoNewRevision() {
+  void aBranchThatChangesNothingCreatesNoRevision() {
     member.put("a", "1");
 
     var response = run(success(op(deleteOf("z"))));
@@ -173,7 +173,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void aMissingKeyHasZerosButNoValue() {
+  void aMissingKeyComparesAsZeroButFailsValueComparisons() {
     assertThat(holds(compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(0)))
         .isTrue();
     assertThat(holds(compare("a", CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(0)))
@@ -211,7 +211,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void oneRefusalRefusesAll() {
+  void oneInvalidOperationRejectsTheWholeTransaction() {
     member.put("a", "1");
 
     assertRefused(
@@ -267,7 +267,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void keysAreMissedBeforeLeases() {
+  void aMissingKeyIsReportedBeforeAMissingLease() {
     assertRefused(
         engine.txn(
             success(op(putOf("b", "").setIgnoreValue(true).setLease(9))).build(), Caller.SERVER),
@@ -275,7 +275,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void whatOnlyReadsIsNotProposed() {
+  void aReadOnlyTransactionIsNotProposed() {
     member.put("a", "1");
     int before = member.consensus.proposals;
 
@@ -291,7 +291,7 @@ class EngineTxnTest {
   }
 
   @Test
-  void whatOnlyReadsIsCheckedToo() {
+  void aReadOnlyTransactionAtAFutureRevisionIsRejected() {
     assertRefused(
         engine.txn(success(op(rangeOf("a").setRevision(9))).build(), Caller.SERVER),
         EtcdError.FUTURE_REVISION);

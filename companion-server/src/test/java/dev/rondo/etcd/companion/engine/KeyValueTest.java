@@ -28,7 +28,7 @@ class KeyValueTest {
   }
 
   @Test
-  void headersTellWhoAnsweredAndAtWhichRevision() {
+  void headersContainClusterIdMemberIdTermAndCurrentRevision() {
     var put = member.put("a", "1");
     member.put("b", "2");
     var old = member.get(rangeOf("a").setRevision(2));
@@ -41,7 +41,7 @@ class KeyValueTest {
   }
 
   @Test
-  void putsTellWhatWasThereIfAsked() {
+  void putReturnsThePreviousValueIfRequested() {
     member.put("a", "1");
     var told = done(engine.put(putOf("a", "2").setPrevKv(true).build(), Caller.SERVER));
     var first = done(engine.put(putOf("b", "2").setPrevKv(true).build(), Caller.SERVER));
@@ -70,7 +70,7 @@ class KeyValueTest {
   }
 
   @Test
-  void putsThatKeepWhatIsNotThereAreRefused() {
+  void rejectsIgnoreValueAndIgnoreLeaseForAMissingKey() {
     assertRefused(
         engine.put(putOf("a", "").setIgnoreValue(true).build(), Caller.SERVER),
         EtcdError.KEY_NOT_FOUND);
@@ -84,7 +84,7 @@ class KeyValueTest {
   }
 
   @Test
-  void deletesTellHowManyAndWhatIfAsked() {
+  void deleteReturnsTheCountAndTheRequestedPreviousValues() {
     member.put("a", "1");
     member.put("b", "2");
     member.put("c", "3");
@@ -103,7 +103,7 @@ class KeyValueTest {
   }
 
   @Test
-  void limitsLeaveTheCountAndTellOfMore() {
+  void aLimitSetsTheMoreFlagAndDoesNotAffectTheCount() {
     List.of("a", "b", "c").forEach(key -> member.put(key, "1"));
 
     var two = member.get(rangeOf("a", "z").setLimit(2));
@@ -121,7 +121,7 @@ class KeyValueTest {
   }
 
   @Test
-  void countsAloneHaveNoKeys() {
+  void countOnlyReturnsNoKeys() {
     List.of("a", "b", "c").forEach(key -> member.put(key, "1"));
 
     var counted = member.get(rangeOf("a", "z").setCountOnly(true).setLimit(1));
@@ -132,7 +132,7 @@ class KeyValueTest {
   }
 
   @Test
-  void keysAloneHaveNoValues() {
+  void keysOnlyReturnsNoValues() {
     member.put("a", "1");
 
     var key = member.get(rangeOf("a").setKeysOnly(true)).getKvs(0);
@@ -168,7 +168,7 @@ class KeyValueTest {
   }
 
   @Test
-  void anOrderLooksAtAllKeysBeforeTheLimit() {
+  void anExplicitSortOrderIsAppliedBeforeTheLimit() {
     List.of("a", "b", "c").forEach(key -> member.put(key, "1"));
 
     var last = member.get(rangeOf("a", "z").setSortOrder(SortOrder.DESCEND).setLimit(1));
@@ -178,7 +178,7 @@ class KeyValueTest {
   }
 
   @Test
-  void aTargetWithoutAnOrderSortsWhatTheLimitLeft() {
+  void aSortTargetWithoutAnOrderSortsOnlyTheKeysFetchedForTheLimit() {
     member.put("b", "1");
     member.put("c", "1");
     member.put("a", "1");

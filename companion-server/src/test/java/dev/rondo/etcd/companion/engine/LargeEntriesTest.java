@@ -18,7 +18,7 @@ class LargeEntriesTest {
   private static final long MB = 1 << 20;
 
   @Test
-  void onlyAFollowerThatWasCutOffIsSentASnapshot() {
+  void onlyAPartitionedFollowerIsSentASnapshot() {
     try (var cluster = new RatisCluster(1_000, 1, 2, 3)) {
       var leader = cluster.leader();
       var away = cluster.follower();

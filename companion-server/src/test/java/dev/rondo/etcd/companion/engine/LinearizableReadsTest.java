@@ -23,7 +23,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void oneQuestionServesAllThatWaitForItToBegin() {
+  void queuedReadsShareOneReadIndexRequest() {
     consensus.holdsReads = true;
     var first = read();
     var second = read();
@@ -39,7 +39,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void aReadThatComesLaterIsNotServedByAnEarlierQuestion() {
+  void aReadIsNotServedByAnEarlierReadIndexRequest() {
     consensus.holdsReads = true;
     var first = read();
     var later = read();
@@ -54,7 +54,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void waitsUntilAllIsAppliedThatWasCommitted() {
+  void waitsUntilAllCommittedEntriesAreApplied() {
     consensus.unapplied = 1;
     var read = read();
     assertThat(read).isNotDone();
@@ -65,7 +65,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void serializableReadsAskNobody() {
+  void serializableReadsNeedNoLeaderOrReadIndex() {
     consensus.loseLeader();
 
     assertThat(member.engine.range(rangeOf("a").setSerializable(true).build())).isCompleted();
@@ -73,7 +73,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void asksAgainSoonWhenALeaderIsNotSure() {
+  void retriesPromptlyIfTheReadIndexIsNotConfirmed() {
     consensus.canReadIndex = false;
     var read = read();
     member.time.advance(Duration.ofSeconds(2));
@@ -86,7 +86,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void failsWhenThereIsANewLeaderBeforeTheAnswer() {
+  void failsIfTheLeaderChangesBeforeTheReadIndexArrives() {
     consensus.holdsReads = true;
     var read = read();
 
@@ -96,7 +96,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void whatCameAfterTheQuestionGoesToTheNewLeader() {
+  void aLeaderChangeFailsTheInFlightReadButNotAQueuedRead() {
     consensus.holdsReads = true;
     var asked = read();
     var waiting = read();
@@ -109,7 +109,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void aNewLeaderAfterTheAnswerChangesNothing() {
+  void succeedsIfTheLeaderChangesAfterTheReadIndexArrives() {
     consensus.unapplied = 1;
     var read = read();
 
@@ -120,7 +120,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void timesOut() {
+  void timesOutWithoutALeader() {
     consensus.loseLeader();
     var read = read();
 

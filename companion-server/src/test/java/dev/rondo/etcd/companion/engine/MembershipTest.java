@@ -95,7 +95,7 @@ class MembershipTest {
   }
 
   @Test
-  void anAddedMemberHasNoNameAndDoesNotCountYet() {
+  void anUnstartedMemberHasNoNameAndIsNotInTheRaftConfiguration() {
     var added = add(true);
 
     assertThat(added.getHeader().getRevision()).isZero();
@@ -108,14 +108,14 @@ class MembershipTest {
   }
 
   @Test
-  void aLearnerThatComesUpIsTakenIn() {
+  void aStartedLearnerJoinsTheRaftConfiguration() {
     long id = addedLearner();
 
     assertThat(consensus.configuration()).isEqualTo(new Configuration(Set.of(ID), Set.of(id)));
   }
 
   @Test
-  void whoWasNeverAddedIsNotTakenIn() {
+  void aPingFromAnUnknownMemberDoesNotChangeTheRaftConfiguration() {
     ping(OTHER);
     member.time.advance(TICK);
 
@@ -123,7 +123,7 @@ class MembershipTest {
   }
 
   @Test
-  void anAddedVoterLearnsFirstAndVotesWhenItHasCaughtUp() {
+  void anAddedVoterIsARaftLearnerUntilItHasCaughtUp() {
     long id = add(false).getMember().getID();
     ping(id);
     member.time.advance(TICK);
@@ -156,13 +156,13 @@ class MembershipTest {
   }
 
   @Test
-  void onlyLearnersThatAreThereCanBePromoted() {
+  void rejectsPromotingAnUnknownMemberOrAVoter() {
     assertRefused(promote(OTHER), EtcdError.MEMBER_NOT_FOUND);
     assertRefused(promote(ID), EtcdError.MEMBER_NOT_LEARNER);
   }
 
   @Test
-  void followersLetTheLeaderPromote() {
+  void aFollowerForwardsAPromotionToTheLeader() {
     consensus.follow(OTHER, 3);
     consensus.others =
         (to, message) ->
@@ -173,7 +173,7 @@ class MembershipTest {
   }
 
   @Test
-  void aRemovedMemberIsTakenOut() {
+  void aRemovedMemberIsDroppedFromTheRaftConfiguration() {
     long id = addedLearner();
 
     var removal = engine.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
@@ -222,7 +222,7 @@ class MembershipTest {
   }
 
   @Test
-  void aMemberThatWasRemovedWhileAwayHearsOfItFromTheOthers() {
+  void aMemberDetectsItsRemovalFromAPingResponse() {
     var told = new AtomicInteger();
     engine.onRemoved(told::incrementAndGet);
     addedLearner();
@@ -240,7 +240,7 @@ class MembershipTest {
   }
 
   @Test
-  void pingsOfRemovedMembersAreAnsweredSo() throws Exception {
+  void aPingFromARemovedMemberGetsTheRemovedFlag() throws Exception {
     long id = addedLearner();
     var removal = engine.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     member.time.advance(TICK);
@@ -270,7 +270,7 @@ class MembershipTest {
   }
 
   @Test
-  void aConnectionThatFailsIsNotHealthyForAWhile() {
+  void rejectsAddingAMemberRightAfterAPeerConnectionHasFailed() {
     long other = addedVoter();
     publish(other);
     var request = MemberAddRequest.newBuilder().addPeerURLs("http://third:1").build();
@@ -299,7 +299,7 @@ class MembershipTest {
   }
 
   @Test
-  void listsWaitForAllThatWasCommittedIfAsked() {
+  void onlyALinearizableMemberListWaitsForCommittedEntries() {
     consensus.unapplied = 1;
 
     var stale = engine.memberList(MemberListRequest.getDefaultInstance());
@@ -313,7 +313,7 @@ class MembershipTest {
   }
 
   @Test
-  void onlyTheLeaderHandsOverAndOnlyToVoters() {
+  void onlyTheLeaderTransfersLeadershipAndOnlyToVoters() {
     long learner = addedLearner();
 
     assertRefused(moveTo(OTHER), EtcdError.BAD_LEADER_TRANSFEREE);
@@ -324,7 +324,7 @@ class MembershipTest {
   }
 
   @Test
-  void leadershipGoesToANewVoterAsSoonAsItVotes() {
+  void aLeadershipTransferToANewVoterWaitsUntilItHasCaughtUp() {
     long id = add(false).getMember().getID();
     ping(id);
     var moved = moveTo(id);

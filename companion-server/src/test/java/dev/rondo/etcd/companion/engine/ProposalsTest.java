@@ -43,7 +43,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatComesWhileBatchesAreUnderWayTravelsTogether() {
+  void batchesWritesThatArriveWhileTheInFlightLimitIsReached() {
     int before = consensus.proposals;
     consensus.holds = true;
 
@@ -73,7 +73,7 @@ class ProposalsTest {
   }
 
   @Test
-  void theAnswerComesWhenThisMemberHasApplied() {
+  void respondsOnlyAfterThisMemberHasAppliedTheWrite() {
     consensus.holds = true;
 
     var put = put("a");
@@ -84,7 +84,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatSurelyIsNotInTheLogIsProposedAgain() {
+  void retriesAProposalThatIsKnownNotToBeInTheLog() {
     consensus.refusal = new NotProposedException(NotProposedReason.NOT_LEADER, "hands over", null);
     var put = put("a");
     member.time.advance(Duration.ofSeconds(3));
@@ -98,7 +98,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatWaitedForALeaderIsProposedAsSoonAsThereIsOne() {
+  void proposesAWaitingWriteAsSoonAsALeaderIsElected() {
     consensus.loseLeader();
     var put = put("a");
     assertThat(put).isNotDone();
@@ -109,7 +109,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatMayBeInTheLogIsNotProposedAgain() {
+  void doesNotRetryAProposalWithAnUnknownOutcome() {
     consensus.refusal = new ProposalOutcomeUnknownException("lost", null);
     int before = consensus.proposals;
     var put = put("a");
@@ -129,7 +129,7 @@ class ProposalsTest {
   }
 
   @Test
-  void resultsOfOthersAndOfAnEarlierLifeAreNobodys() {
+  void commandsOfOtherMembersOrEarlierIncarnationsCompleteNoLocalRequest() {
     consensus.holds = true;
     var put = put("a");
     var command = Command.newBuilder().setPut(putOf("b", "1"));
@@ -146,7 +146,7 @@ class ProposalsTest {
   }
 
   @Test
-  void timesOutAfterFiveSecondsAndTwoElections() {
+  void timesOutAfterFiveSecondsPlusTwoElectionTimeouts() {
     consensus.holds = true;
     var put = put("a");
 
@@ -158,7 +158,7 @@ class ProposalsTest {
   }
 
   @Test
-  void blamesTheLeaderIfANewOneCameSoonAfter() {
+  void aTimeoutReportsLeaderFailureIfAnElectionCloselyFollowedTheProposal() {
     consensus.holds = true;
     var early = put("a");
     member.time.advance(ELECTION_TIMEOUT.multipliedBy(2));
@@ -173,7 +173,7 @@ class ProposalsTest {
   }
 
   @Test
-  void blamesTheConnectionIfTheLeaderWasNotInTouchAllTheTime() {
+  void aTimeoutReportsALostConnectionIfTheLeaderWasUnreachable() {
     consensus.follow(OTHER, 3);
     member.time.advance(Duration.ofSeconds(3));
     consensus.holds = true;
@@ -185,7 +185,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatNeverCouldBeProposedEndsWithItsDeadline() {
+  void aWriteThatWasNeverProposedFailsWithDeadlineExceeded() {
     consensus.loseLeader();
     var put = put("a");
 
@@ -198,7 +198,7 @@ class ProposalsTest {
   }
 
   @Test
-  void aLateResultAfterTheTimeoutHarmsNobody() {
+  void aCommitAfterTheTimeoutIsAppliedAndDoesNotAffectLaterWrites() {
     consensus.holds = true;
     var put = put("a");
     member.time.advance(REQUEST_TIMEOUT.plusMillis(200));
@@ -211,7 +211,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatIsCancelledBeforeItsTurnIsNotProposed() {
+  void aWriteThatIsCancelledWhileQueuedIsNotProposed() {
     consensus.loseLeader();
     var cancelled = put("a");
     var other = put("b");
@@ -244,7 +244,7 @@ class ProposalsTest {
   }
 
   @Test
-  void whatIsAwaitedAtTheCloseAndLaterIsStopped() {
+  void closeFailsPendingAndLaterRequestsAsStopped() {
     consensus.holds = true;
     var awaited = put("a");
 
@@ -256,7 +256,7 @@ class ProposalsTest {
   }
 
   @Test
-  void leavesNothingToDoBehind() {
+  void closeLeavesNoPendingRequestsOrTimers() {
     consensus.holds = true;
     var puts = puts(10);
     var read = engine.range(rangeOf("a").build());

@@ -97,7 +97,7 @@ class RatisEnginesTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void leasesLiveOnUnderANewLeaderAndThenExpire() {
+  void leasesSurviveALeaderChangeAndThenExpire() {
     try (var cluster = three()) {
       var leader = cluster.leader();
       var follower = cluster.follower();
@@ -174,7 +174,7 @@ class RatisEnginesTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aRemovedMemberHearsOfItAndTheOthersGoOn() {
+  void aRemovedMemberIsNotifiedAndTheOthersKeepServing() {
     try (var cluster = three()) {
       var leader = cluster.leader();
       var removed = cluster.follower();
@@ -194,7 +194,7 @@ class RatisEnginesTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aLeaderThatRemovesItselfLeavesTheOthersWithAnother() {
+  void theOthersElectANewLeaderAfterTheLeaderRemovesItself() {
     try (var cluster = three()) {
       var leader = cluster.leader();
       var told = new CompletableFuture<Void>();
@@ -213,7 +213,7 @@ class RatisEnginesTest {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void aMemberThatWasAwayCatchesUpAndHasTheSameHash() {
+  void aRestartedMemberCatchesUpAndHasTheSameHash() {
     try (var cluster = new RatisCluster(10, 1, 2, 3)) {
       var leader = cluster.leader();
       var away = cluster.follower().id();

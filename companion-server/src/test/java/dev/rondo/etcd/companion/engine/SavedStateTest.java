@@ -39,7 +39,7 @@ class SavedStateTest {
   }
 
   @Test
-  void whatIsLoadedIsWhatWasSaved() throws IOException {
+  void loadingASnapshotRestoresKeysMembersAndAlarms() throws IOException {
     member.grant(7, 10);
     member.put("a", "1", 7);
     member.put("b", "2");
@@ -61,7 +61,7 @@ class SavedStateTest {
   }
 
   @Test
-  void keysHangOnTheirLeasesAgain() throws IOException {
+  void loadingASnapshotReattachesKeysToTheirLeases() throws IOException {
     member.grant(7, 10);
     member.put("b", "1", 7);
     member.put("a", "1", 7);
@@ -76,7 +76,7 @@ class SavedStateTest {
   }
 
   @Test
-  void readsThatWaitForWhatASnapshotBringsAreAnswered() throws IOException {
+  void loadingASnapshotCompletesWaitingReads() throws IOException {
     other.consensus.follow(LoneMember.OTHER, 4);
     other.consensus.unapplied = 50;
     var read = other.engine.range(rangeOf("a").build());
@@ -89,7 +89,7 @@ class SavedStateTest {
   }
 
   @Test
-  void listenersAreToldWhenAllIsLoaded() throws IOException {
+  void notifiesListenersAfterTheSnapshotIsLoaded() throws IOException {
     var revisions = new ArrayList<Long>();
     other.store.onLoad(() -> revisions.add(other.store.revision()));
     member.put("a", "1");
@@ -113,7 +113,7 @@ class SavedStateTest {
   }
 
   @Test
-  void somethingElseIsNotLoaded() {
+  void rejectsDataThatIsNotASnapshot() {
     var garbage = new ByteArrayInputStream(new byte[100]);
 
     assertThatThrownBy(() -> other.machine.load(50, 4, garbage))

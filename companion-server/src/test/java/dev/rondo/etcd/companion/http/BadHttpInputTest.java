@@ -59,7 +59,7 @@ class BadHttpInputTest {
       watch    | /* secret */ {}         | the request body is not a valid JSON object
       kv/txn   | {'success':{}}          | must be an array, each element an object
       """)
-  void saysWhatIsWrongWithJsonWithoutQuotingIt(String path, String body, String message) {
+  void explainsInvalidJsonWithoutEchoingIt(String path, String body, String message) {
     var response = client.post("/v3/" + path, body);
 
     assertThat(response.statusCode()).isEqualTo(400);
@@ -88,7 +88,7 @@ class BadHttpInputTest {
   }
 
   @Test
-  void refusesWebPages() {
+  void rejectsCrossOriginRequests() {
     var request =
         client.request("/v3/kv/put", "{'key':'YQ=='}").header("Origin", "http://a.invalid");
 
@@ -103,7 +103,7 @@ class BadHttpInputTest {
   }
 
   @Test
-  void refusesChunksWithoutEnd() throws IOException {
+  void rejectsAnOversizedChunkedBody() throws IOException {
     var chunk = "10000\r\n" + " ".repeat(0x10000) + "\r\n";
 
     assertThat(exchange(PUT + "Transfer-Encoding: chunked\r\n\r\n" + chunk.repeat(200)))
@@ -111,7 +111,7 @@ class BadHttpInputTest {
   }
 
   @Test
-  void refusesARequestLineOrHeadersWithoutEnd() throws IOException {
+  void rejectsAnOversizedRequestLineOrHeaders() throws IOException {
     var endless = "a".repeat(100_000);
 
     assertThat(exchange("GET /" + endless)).endsWith("the request line is longer than 16 KiB\n");
@@ -119,7 +119,7 @@ class BadHttpInputTest {
   }
 
   @Test
-  void refusesWhatIsNotHttp() throws IOException {
+  void rejectsMalformedHttp() throws IOException {
     assertThat(exchange("PING\r\n")).endsWith("the request is not valid HTTP\n");
     assertThat(exchange(PUT + "Content-Length: x\r\n\r\n")).startsWith("HTTP/1.1 400");
   }

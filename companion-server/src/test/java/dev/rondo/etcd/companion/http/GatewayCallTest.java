@@ -92,7 +92,7 @@ class GatewayCallTest {
   }
 
   @Test
-  void thePiecesOfALargeResponseMakeItsJson() {
+  void encodesValuesOfAnySizeCorrectlyInALargeJsonResponse() {
     var random = new Random(1);
     var range = RangeResponse.newBuilder();
     for (int length : new int[] {1, 3071, 3072, 3073, 12_288, 100_000, 2}) {

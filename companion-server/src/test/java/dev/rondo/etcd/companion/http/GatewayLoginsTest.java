@@ -36,7 +36,7 @@ class GatewayLoginsTest {
   }
 
   @Test
-  void aTokenGivesThePermissionsOfItsUserUntilTheConsoleHasItForgotten() {
+  void aTokenGrantsItsUsersPermissionsUntilItIsInvalidatedInTheConsole() {
     var token = logIn();
     assertThat(post(token, "kv/put", "{'key':'YS9r'}").statusCode()).isEqualTo(200);
     assertThat(post(token, "kv/put", "{'key':'Yg=='}").statusCode()).isEqualTo(403);
@@ -61,7 +61,7 @@ class GatewayLoginsTest {
   }
 
   @Test
-  void aUserLocksCampaignsAndObserves() {
+  void anAuthenticatedUserCanLockCampaignAndObserve() {
     var token = logIn();
     post(token, "lease/grant", "{'ID':1,'TTL':600}");
 

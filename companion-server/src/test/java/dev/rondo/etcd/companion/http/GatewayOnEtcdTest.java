@@ -142,7 +142,7 @@ class GatewayOnEtcdTest {
 
   @ParameterizedTest
   @MethodSource("etcds")
-  void takesNestedTransactionsAsEtcdDoes(EtcdBackend backend) {
+  void handlesNestedTransactionsAsEtcdDoes(EtcdBackend backend) {
     compare(
         backend, (etcd, ours) -> assertThat(nested(ours)).containsExactlyElementsOf(nested(etcd)));
   }

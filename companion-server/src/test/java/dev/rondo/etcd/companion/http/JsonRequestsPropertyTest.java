@@ -63,8 +63,8 @@ class JsonRequestsPropertyTest extends ParserContract {
   }
 
   @Property(seed = SEED, tries = 100)
-  void readsWhatThePrinterAndGsonWrite(@ForAll long id, @ForAll @Size(max = 3) List<String> urls)
-      throws StatusException {
+  void parsesJsonFromItsOwnPrinterAndFromGson(
+      @ForAll long id, @ForAll @Size(max = 3) List<String> urls) throws StatusException {
     var rpc = ClusterGrpc.getMemberUpdateMethod();
     var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build();
 

@@ -10,7 +10,7 @@ class MemoryBudgetTest {
   private final MemoryBudget budget = new MemoryBudget(8 * MIB);
 
   @Test
-  void largeRequestsLeaveAQuarterToSmallOnes() {
+  void reservesAQuarterOfTheBudgetForSmallMessages() {
     assertThat(budget.open().takeForRequest(6 * MIB)).isTrue();
 
     assertThat(budget.open().takeForRequest(100_000)).isFalse();
@@ -20,7 +20,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aBodyInSmallPartsIsStillLarge() {
+  void aLargeBodyInSmallChunksCannotUseTheReserveForSmallMessages() {
     var account = budget.open();
 
     while (account.takeForRequest(1024)) {
@@ -40,7 +40,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void theResponseToAPlainWriteIsNeverLost() {
+  void allowsATinyResponseEvenIfTheBudgetIsExhausted() {
     for (int i = 0; i < 8 * 1024; i++) {
       assertThat(budget.open().takeForRequest(1024)).isTrue();
     }

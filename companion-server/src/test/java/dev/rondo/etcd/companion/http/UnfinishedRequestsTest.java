@@ -49,7 +49,7 @@ class UnfinishedRequestsTest {
 
   @ParameterizedTest
   @EnumSource
-  void aClientThatLeavesHoldsNoMemory(Version version) throws IOException {
+  void releasesMemoryWhenAClientDisconnectsMidRequest(Version version) throws IOException {
     try (var cluster = CompanionCluster.builder().start()) {
       begin(cluster, version).close();
 

@@ -11,7 +11,7 @@ class CountdownTest {
   private static final ReplicatedLease LEASE = new ReplicatedLease(1, 2, 0);
 
   @Test
-  void endsAtItsDeadlineForGood() {
+  void canBeRestartedOnlyBeforeItsDeadline() {
     var now = new AtomicLong();
     var countdown = new Countdown(LEASE, now::get, 5);
 
@@ -29,7 +29,7 @@ class CountdownTest {
    * not moved the deadline yet: a lease would be renewed and revoked.
    */
   @Test
-  void showsNobodyItsDeadlineBetweenReadingTheClockAndMovingIt() throws InterruptedException {
+  void restartReadsTheClockAndMovesTheDeadlineAtomically() throws InterruptedException {
     var countdown = new AtomicReference<Countdown>();
     var seen = new AtomicLong();
     var reader = new Thread(() -> seen.set(countdown.get().deadline()));

@@ -65,7 +65,7 @@ class LessorPropertyTest {
   }
 
   @Property(tries = 2_000)
-  void answersAsANaiveLessorDoes(@ForAll("steps") List<Step> steps) {
+  void matchesANaiveReferenceLessor(@ForAll("steps") List<Step> steps) {
     var pair = new Pair();
     for (Step step : steps) {
       pair.take(step);

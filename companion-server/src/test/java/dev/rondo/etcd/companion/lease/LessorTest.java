@@ -75,7 +75,7 @@ class LessorTest {
   }
 
   @Test
-  void grantsTheLongestTtlAndNoLonger() {
+  void grantsTheMaximumTtlAndRejectsALongerOne() {
     leader();
 
     assertThat(lessor.grant(1, 9_000_000_000L)).isEqualTo(9_000_000_000L);
@@ -88,7 +88,7 @@ class LessorTest {
   }
 
   @Test
-  void refusesAnIdThatIsTakenAndTheIdOfNoLease() {
+  void rejectsADuplicateOrZeroLeaseId() {
     lessor.grant(-1, 5);
 
     assertRefused(EtcdError.LEASE_EXISTS, () -> lessor.grant(-1, 9));
@@ -97,7 +97,7 @@ class LessorTest {
   }
 
   @Test
-  void listsWhatRunsOutFirstFirst() {
+  void listsLeasesInExpiryOrder() {
     leader();
     lessor.grant(7, 100);
     lessor.grant(8, 50);
@@ -112,7 +112,7 @@ class LessorTest {
   }
 
   @Test
-  void listsByIdWhereNobodyLeads() {
+  void listsLeasesByIdWhenNotTheLeader() {
     lessor.grant(9, 2);
     lessor.grant(4, 100);
 
@@ -122,7 +122,7 @@ class LessorTest {
   // Keys
 
   @Test
-  void namesTheKeysOfARevokedLeaseInOrder() {
+  void revokeReturnsTheAttachedKeysInOrder() {
     lessor.grant(1, 5);
     for (ByteString key : List.of(HIGH, B, A)) {
       lessor.attach(1, key);
@@ -146,7 +146,7 @@ class LessorTest {
   }
 
   @Test
-  void takesAKeyOffItsOwnLeaseOnly() {
+  void detachesAKeyOnlyFromItsOwnLease() {
     lessor.grant(1, 5);
     lessor.grant(2, 5);
     lessor.attach(1, A);
@@ -161,7 +161,7 @@ class LessorTest {
   }
 
   @Test
-  void attachesNothingToALeaseThatIsGone() {
+  void rejectsAttachingAKeyToAnUnknownLease() {
     lessor.grant(1, 5);
     lessor.attach(1, A);
 
@@ -185,7 +185,7 @@ class LessorTest {
   // The clock
 
   @Test
-  void tellsWhatALeaseHasLeftRoundedTowardsZero() {
+  void reportsTheRemainingTtlRoundedTowardsZero() {
     leader();
     lessor.grant(1, 5);
     lessor.attach(1, B);
@@ -198,7 +198,7 @@ class LessorTest {
   }
 
   @Test
-  void tellsOfAnExpiredLeaseUntilItIsRevoked() {
+  void reportsTheTtlOfAnExpiredLeaseUntilItIsRevoked() {
     leader();
     lessor.grant(1, 5);
 
@@ -225,7 +225,7 @@ class LessorTest {
   }
 
   @Test
-  void doesNotRenewWhatRanOutOrIsGone() {
+  void doesNotRenewAnExpiredOrRevokedLease() {
     leader();
     lessor.grant(1, 5);
     lessor.grant(2, 9);
@@ -238,7 +238,7 @@ class LessorTest {
   }
 
   @Test
-  void leavesTheClockToTheLeader() {
+  void aFollowerDoesNotRenewExpireOrCheckpointLeases() {
     lessor.grant(1, 5);
     pass(500);
 
@@ -249,7 +249,7 @@ class LessorTest {
   }
 
   @Test
-  void stopsTheClockWhenItResigns() {
+  void stopsExpiringLeasesAfterResigningAsLeader() {
     leader();
     lessor.grant(1, 5);
 
@@ -264,7 +264,7 @@ class LessorTest {
   }
 
   @Test
-  void namesExpiredLeasesInTheOrderInWhichTheyRanOut() {
+  void reportsExpiredLeasesInExpiryOrder() {
     leader();
     lessor.grant(1, 9);
     lessor.grant(2, 5);
@@ -279,7 +279,7 @@ class LessorTest {
   }
 
   @Test
-  void namesNoMoreThanItIsAskedForAndTheRestNext() {
+  void reportsExpiredLeasesInBatchesOfTheRequestedSize() {
     leader();
     LongStream.rangeClosed(1, 5).forEach(id -> lessor.grant(id, 5));
     pass(5);
@@ -290,7 +290,7 @@ class LessorTest {
   }
 
   @Test
-  void namesAnExpiredLeaseAgainAfterAWhileUnlessItIsRevoked() {
+  void reportsAnExpiredLeaseAgainAfterAWhileUnlessItIsRevoked() {
     leader();
     lessor.grant(1, 5);
     lessor.grant(2, 5);
@@ -319,7 +319,7 @@ class LessorTest {
   }
 
   @Test
-  void takesTheExtensionBackWhenALeaseIsRenewed() {
+  void aRenewalDropsTheNewLeadersTtlExtension() {
     lessor.grant(1, 5);
     lessor.becomeLeader(Duration.ofSeconds(10));
 
@@ -331,7 +331,7 @@ class LessorTest {
   }
 
   @Test
-  void countsTheCheckpointWhenItBeginsToLead() {
+  void aNewLeaderResumesFromTheCheckpointedTtl() {
     lessor.grant(1, 600);
     lessor.grant(2, 600);
     lessor.checkpoint(1, 42);
@@ -359,7 +359,7 @@ class LessorTest {
   }
 
   @Test
-  void spreadsManyLeasesThatWouldRunOutTogether() {
+  void staggersManyLeasesThatWouldExpireTogether() {
     int count = 10_000;
     LongStream.range(1, count + 1).forEach(id -> lessor.grant(id, 30));
     leader();
@@ -375,7 +375,7 @@ class LessorTest {
   }
 
   @Test
-  void leavesLeasesAloneThatAreSpreadAlready() {
+  void doesNotExtendLeasesThatAreAlreadyStaggered() {
     LongStream.range(1, 2_000).forEach(id -> lessor.grant(id, 10 + id / 700));
 
     leader();
@@ -386,7 +386,7 @@ class LessorTest {
 
   /** Else a client would be told of a renewal that the next leader knows nothing of. */
   @Test
-  void sendsTheCallerToTheLeaderIfItResignsBeforeItAnswers() {
+  void failsWithNotLeaderIfItResignsDuringARenewalOrLookup() {
     var resigning = new AtomicReference<Lessor>();
     var resigned =
         new Lessor(
@@ -430,7 +430,7 @@ class LessorTest {
   }
 
   @Test
-  void checkpointsNoMoreAtOnceThanItIsAskedFor() {
+  void returnsDueCheckpointsInBatchesOfTheRequestedSize() {
     leader();
     LongStream.rangeClosed(1, 3).forEach(id -> lessor.grant(id, 1000));
     pass(400);
@@ -440,7 +440,7 @@ class LessorTest {
   }
 
   @Test
-  void checkpointsNothingForALeaseWithItsWholeTtlButLooksAgain() {
+  void defersTheCheckpointOfAJustRenewedLeaseToTheNextInterval() {
     leader();
     lessor.grant(1, 1000);
     pass(300);
@@ -492,7 +492,7 @@ class LessorTest {
   }
 
   @Test
-  void savesTheStateAsItWasFrozen() throws IOException {
+  void aSnapshotExcludesLaterChanges() throws IOException {
     lessor.grant(1, 600);
     var saver = lessor.save();
     lessor.checkpoint(1, 42);
@@ -507,7 +507,7 @@ class LessorTest {
   }
 
   @Test
-  void readsNoFurtherThanWhatWasSaved() throws IOException {
+  void loadDoesNotReadPastTheEndOfTheSnapshot() throws IOException {
     lessor.grant(1, 600);
     var bytes = new ByteArrayOutputStream();
     lessor.save().writeTo(bytes);
@@ -520,7 +520,7 @@ class LessorTest {
   }
 
   @Test
-  void keepsItsLeasesIfTheSnapshotEndsEarly() throws IOException {
+  void keepsItsLeasesIfTheSnapshotIsTruncated() throws IOException {
     lessor.grant(1, 600);
     byte[] bytes = saved(lessor);
     lessor.grant(2, 600);
@@ -534,7 +534,7 @@ class LessorTest {
   // Threads
 
   @Test
-  void looksUpAndRenewsWhileAGrantGoesOn() throws Exception {
+  void lookupsAndRenewalsDoNotBlockOnTheGrantLock() throws Exception {
     leader();
     lessor.grant(1, 5);
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The expected ids are those that etcd 3.4.23 and 3.5.16 drew. */
 class MemberIdsTest {
   @Test
-  void derivesTheIdsOfEtcdsOwnDefaults() {
+  void derivesTheSameIdsAsEtcdForTheDefaultSettings() {
     long member = MemberIds.initial(List.of("http://localhost:2380"), "etcd-cluster");
 
     assertThat(Long.toHexString(member)).isEqualTo("8e9e05c52164694d");
@@ -26,7 +26,7 @@ class MemberIdsTest {
   }
 
   @Test
-  void derivesTheIdOfAnAddedMemberFromTheSecond() {
+  void derivesTheIdOfAnAddedMemberFromTheTimeInSeconds() {
     List<String> urls = List.of("http://l2:1", "http://l1:1");
     var second = Instant.ofEpochSecond(1_795_381_144);
 

@@ -45,19 +45,19 @@ class MembersTest {
   }
 
   @Test
-  void addsAMemberAndAnswersWithAll() {
+  void addsAMemberAndReturnsAllMembers() {
     assertThat(members.add(LEARNER)).containsExactly(ONE, TWO, LEARNER);
     assertThat(members.find(7)).contains(LEARNER);
     assertThat(members.find(8)).isEmpty();
   }
 
   @Test
-  void refusesAMemberThatIsThere() {
+  void rejectsADuplicateMemberId() {
     assertRefused(EtcdError.MEMBER_EXISTS, () -> members.add(member(1, "http://other:1")));
   }
 
   @Test
-  void refusesAPeerUrlThatAnyMemberHas() {
+  void rejectsADuplicatePeerUrl() {
     assertRefused(
         EtcdError.PEER_URL_EXISTS, () -> members.add(member(3, "http://three:1", "http://two:2")));
     assertRefused(EtcdError.PEER_URL_EXISTS, () -> members.update(1, List.of("http://two:1")));
@@ -75,7 +75,7 @@ class MembersTest {
   }
 
   @Test
-  void neverTakesARemovedIdAgain() {
+  void neverReusesTheIdOfARemovedMember() {
     assertThat(members.remove(2)).containsExactly(ONE);
 
     assertThat(members.isRemoved(2)).isTrue();
@@ -86,14 +86,14 @@ class MembersTest {
   }
 
   @Test
-  void findsNothingToChangeInAMemberThatIsNotThere() {
+  void rejectsChangesToAnUnknownMember() {
     assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> members.remove(3));
     assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> members.update(3, List.of("http://x:1")));
     assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> members.promote(3));
   }
 
   @Test
-  void givesAMemberOtherPeerUrlsInTheOrderGivenAndLeavesTheRest() {
+  void updateReplacesOnlyThePeerUrlsAndKeepsTheirOrder() {
     members.add(LEARNER);
     members.publish(7, "seven", List.of("http://client:1"));
 
@@ -135,7 +135,7 @@ class MembersTest {
   }
 
   @Test
-  void keepsTheListThatAReaderTook() {
+  void aReturnedListIsUnaffectedByLaterChanges() {
     List<Member> before = members.list();
 
     members.remove(1);
@@ -162,7 +162,7 @@ class MembersTest {
   }
 
   @Test
-  void endsTheVeryAlarmThatItIsAskedToEnd() {
+  void deactivatesOnlyTheAlarmWithTheGivenMemberAndType() {
     members.activate(9, AlarmType.NOSPACE);
     members.activate(3, AlarmType.NOSPACE);
 
@@ -178,7 +178,7 @@ class MembersTest {
   }
 
   @Test
-  void raisesNoAlarmWithoutATypeThatItKnows() {
+  void ignoresAnAlarmWithoutAKnownType() {
     assertThat(members.activate(1, AlarmType.NONE)).isEmpty();
     assertThat(members.activate(1, AlarmType.UNRECOGNIZED)).isEmpty();
     assertThat(members.deactivate(1, AlarmType.UNRECOGNIZED)).isEmpty();
@@ -186,7 +186,7 @@ class MembersTest {
   }
 
   @Test
-  void savesAndLoadsMembersRemovedIdsAndAlarmsAsTheyWereFrozen() throws IOException {
+  void aSnapshotRestoresMembersRemovedIdsAndAlarmsWithoutLaterChanges() throws IOException {
     members.remove(2);
     members.add(LEARNER);
     members.publish(1, "one", List.of("http://client:1"));
@@ -211,7 +211,7 @@ class MembersTest {
   }
 
   @Test
-  void savesATableOfNothing() throws IOException {
+  void savesAndLoadsAnEmptyMemberList() throws IOException {
     var bytes = new ByteArrayOutputStream();
     new Members(List.of()).save().writeTo(bytes);
 
@@ -221,7 +221,7 @@ class MembersTest {
   }
 
   @Test
-  void keepsItsTableIfTheSnapshotEndsEarly() throws IOException {
+  void keepsItsMembersIfTheSnapshotIsTruncated() throws IOException {
     members.activate(1, AlarmType.NOSPACE);
     var saved = new ByteArrayOutputStream();
     members.save().writeTo(saved);

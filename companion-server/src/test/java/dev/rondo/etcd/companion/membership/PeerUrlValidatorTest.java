@@ -52,7 +52,7 @@ class PeerUrlValidatorTest {
         "unix://a:b:1",
         "unixs://a"
       })
-  void keepsWhatEtcdKeeps(String url) {
+  void acceptsUnchangedTheUrlsThatEtcdAccepts(String url) {
     assertThat(kept(url)).isEqualTo(url);
   }
 
@@ -87,12 +87,12 @@ class PeerUrlValidatorTest {
         "unix://a:m0",
         "unix:///%zz"
       })
-  void refusesWhatEtcdRefuses(String url) {
+  void rejectsTheUrlsThatEtcdRejects(String url) {
     assertRefused(List.of(url));
   }
 
   @Test
-  void writesUrlsAsEtcdDoes() {
+  void normalizesUrlsAsEtcdDoes() {
     assertThat(kept(" HTTP://a:1 ")).isEqualTo("http://a:1");
     assertThat(kept("http://a:1#")).isEqualTo("http://a:1");
     assertThat(kept("UNIX://a")).isEqualTo("unix://a");
@@ -105,7 +105,7 @@ class PeerUrlValidatorTest {
   }
 
   @Test
-  void sortsUrlsAndWantsAtLeastOne() {
+  void sortsUrlsAndRequiresAtLeastOne() {
     assertThat(PeerUrlValidator.check(List.of("http://b:1", "https://a:1", "HTTP://a:1")))
         .containsExactly("http://a:1", "http://b:1", "https://a:1");
     assertRefused(List.of());
@@ -114,14 +114,14 @@ class PeerUrlValidatorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http://%s:1", "http://[%s]:1", "http://%s@a:1", "unix://%s", "unix:/%s"})
-  void takesLongUrlsWithoutRunningOutOfStack(String pattern) {
+  void acceptsLongUrlsWithoutAStackOverflow(String pattern) {
     String url = pattern.formatted("a%25".repeat(100_000));
 
     assertThat(kept(url)).isEqualTo(url);
   }
 
   @Property
-  void eitherKeepsOrRefusesWhateverItIsGiven(@ForAll String text) {
+  void arbitraryInputIsAcceptedOrRejectedAsABadUrl(@ForAll String text) {
     try {
       assertThat(kept("unix://" + text)).startsWith("unix:");
     } catch (EtcdErrorException refusal) {

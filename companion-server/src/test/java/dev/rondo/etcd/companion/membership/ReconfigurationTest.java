@@ -41,7 +41,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void addsNoVoterWhileTheQuorumToBeIsNotStarted() {
+  void rejectsANewVoterIfTooFewMembersAreStartedForTheNewQuorum() {
     List<Member> two = List.of(started(1), unstarted(2));
     List<Member> three = List.of(started(1), started(2), unstarted(3));
 
@@ -58,7 +58,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void doesNotAskALearnerForAQuorum() {
+  void addingALearnerNeedsNoQuorumOfStartedMembers() {
     List<Member> two = List.of(started(1), unstarted(2));
 
     assertAllowed(() -> Reconfiguration.checkAdd(two, true, Set.of(1L, 2L)));
@@ -110,7 +110,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void leavesAMemberThatIsNotThereToTheChangeItself() {
+  void removingAnUnknownMemberPassesTheQuorumCheck() {
     List<Member> members = List.of(started(1), started(2), started(3));
 
     assertAllowed(() -> Reconfiguration.checkRemove(members, 77, Set.of(1L), Set.of(1L)));

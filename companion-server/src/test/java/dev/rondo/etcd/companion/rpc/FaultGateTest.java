@@ -73,7 +73,7 @@ class FaultGateTest {
   }
 
   @Test
-  void letsNothingThroughWhileShutAndEverythingInOrderAfterwards() throws Exception {
+  void blocksTrafficWhileShutAndDeliversItInOrderWhenOpened() throws Exception {
     gate.shut(0);
     client.getOutputStream().write('a');
     var unused = server.writeAndFlush(server.alloc().buffer().writeByte('b'));
@@ -85,7 +85,7 @@ class FaultGateTest {
   }
 
   @Test
-  void holdsWhatWasWrittenBeforeAndDidNotFitIntoTheSocket() throws Exception {
+  void shuttingHoldsEarlierWritesThatDidNotFitIntoTheSocket() throws Exception {
     var numbers = server.alloc().buffer(4 * NUMBERS);
     for (int i = 0; i < NUMBERS; i++) {
       numbers.writeInt(i);
@@ -108,7 +108,7 @@ class FaultGateTest {
   }
 
   @Test
-  void holdsUpTheEndOfAConnection() throws Exception {
+  void defersClosingTheConnectionWhileShut() throws Exception {
     gate.shut(0);
 
     var closed = server.close();
@@ -131,7 +131,7 @@ class FaultGateTest {
   }
 
   @Test
-  void resetsWithoutAWordThoughMuchIsHeld() throws Exception {
+  void resetsTheConnectionWithoutSendingHeldBytes() throws Exception {
     gate.shut(0);
     var unused = server.writeAndFlush(server.alloc().buffer().writeByte('b'));
 
@@ -170,7 +170,7 @@ class FaultGateTest {
   }
 
   @Test
-  void theEndOfTheOutputDoesNotOvertakeDelayedBytes() throws Exception {
+  void shutdownOutputWaitsForDelayedBytes() throws Exception {
     gate.delay(Duration.ofHours(1));
 
     var unused = server.writeAndFlush(server.alloc().buffer().writeByte('b'));

@@ -46,7 +46,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void servesOthersWhileThousandsConnectAndSayNothing() throws Exception {
+  void keepsServingWithThousandsOfIdleConnections() throws Exception {
     for (int i = 0; i < 2000; i++) {
       ours.socket();
     }
@@ -71,7 +71,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void saysNothingToWhoSpeaksTls() throws Exception {
+  void closesATlsConnectionToAPlaintextPortWithoutResponding() throws Exception {
     var socket = ours.socket();
     socket.getOutputStream().write(new byte[] {0x16, 3, 1}); // how a TLS handshake begins
 
@@ -80,7 +80,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void takesAPrefaceInPieces() throws Exception {
+  void acceptsAnHttp2PrefaceSentByteByByte() throws Exception {
     var socket = ours.socket();
     for (byte piece : "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII)) {
       socket.getOutputStream().write(piece);
@@ -106,7 +106,7 @@ class HostileClientsTest {
 
   @ParameterizedTest
   @MethodSource("etcds")
-  void refusesWhatIsTooLargeInTheWordsOfEtcd(EtcdBackend backend) {
+  void rejectsAnOversizedMessageWithTheSameErrorAsEtcd(EtcdBackend backend) {
     var large = put(2 * MIB);
     assertThat(code(channel, large))
         .isEqualTo(
@@ -127,7 +127,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void takesWhatJustFitsAndNotAByteMore() {
+  void acceptsAMessageAtTheSizeLimitAndRejectsOneByteMore() {
     int around = put(MIB).getSerializedSize() - MIB;
 
     assertThat(code(channel, put(2 * MIB - around))).isEqualTo("OK");
@@ -137,7 +137,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void refusesWhatIsNoRequest() {
+  void rejectsAnUnparsableRequest() {
     assertThat(unreadable(channel)).startsWith("INTERNAL: grpc: error unmarshalling request: ");
     assertServes();
   }

@@ -58,7 +58,7 @@ class KeepAliveStreamTest {
   }
 
   @Test
-  void saysOfALostLeaseThatNothingIsLeftOfIt() {
+  void reportsTtlZeroForALostLeaseAndStaysOpen() {
     ours.services.renewals = id -> CompletableFuture.completedFuture(FakeServices.renewed(id, 0));
     stream.reading();
 
@@ -71,7 +71,7 @@ class KeepAliveStreamTest {
   }
 
   @Test
-  void endsWithAFailureAfterTheAnswersBeforeIt() {
+  void sendsEarlierResponsesBeforeFailingTheStream() {
     holdRenewals();
     stream.reading();
     renew(1, 2, 3);
@@ -90,7 +90,7 @@ class KeepAliveStreamTest {
   }
 
   @Test
-  void endsWellOnceAHalfClosedStreamIsAnswered() {
+  void completesAHalfClosedStreamAfterTheLastResponse() {
     holdRenewals();
     stream.reading();
     renew(1);
@@ -108,7 +108,7 @@ class KeepAliveStreamTest {
   }
 
   @Test
-  void stopsWaitingOnceTheClientHasGone() {
+  void cancelsPendingRenewalsWhenTheClientCancels() {
     holdRenewals();
     renew(1);
     await().until(() -> renewals.size() == 1);
@@ -120,7 +120,7 @@ class KeepAliveStreamTest {
 
   @Test
   @FullRun.Heavy
-  void renewsTenThousandLeasesOnOneStreamWhoeverAnswersThem() throws Exception {
+  void answersTenThousandRenewalsInOrderWhenTheyCompleteOnOtherThreads() throws Exception {
     ours.services.renewals =
         id -> CompletableFuture.supplyAsync(() -> FakeServices.renewed(id, id));
     stream.reading();
@@ -134,7 +134,7 @@ class KeepAliveStreamTest {
   }
 
   @Test
-  void doesNotListenOnToAClientThatDoesNotRead() {
+  void stopsReadingRequestsWhileTheClientDoesNotReadResponses() {
     var taken = new AtomicInteger();
     ours.services.renewals =
         id -> {

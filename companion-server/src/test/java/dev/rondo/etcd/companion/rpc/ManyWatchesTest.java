@@ -31,7 +31,7 @@ class ManyWatchesTest {
   private static final int WRITES = 20_000;
 
   @Test
-  void hearEachWriteOnce() {
+  void eachWatchReceivesEachMatchingWriteOnce() {
     var random = new Random(1);
     try (var watched = new WatchedStore()) {
       var clients = new ArrayList<WatchClient>();

@@ -46,7 +46,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void refusesRequestsThatNeedALeaderWithoutOne() {
+  void rejectsRequireLeaderRequestsWithoutALeader() {
     ours.hasLeader = () -> false;
 
     assertThatThrownBy(() -> kvWithHeader("true").range(GET))
@@ -55,7 +55,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void takesRequestsThatNeedNoLeaderWithoutOne() {
+  void acceptsOrdinaryRequestsWithoutALeader() {
     ours.hasLeader = () -> false;
 
     assertThatCode(() -> KVGrpc.newBlockingStub(channel).range(GET)).doesNotThrowAnyException();
@@ -63,12 +63,12 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void takesRequestsThatNeedALeaderWithOne() {
+  void acceptsRequireLeaderRequestsWithALeader() {
     assertThatCode(() -> kvWithHeader("true").range(GET)).doesNotThrowAnyException();
   }
 
   @Test
-  void refusesStreamsThatNeedALeaderWithoutOne() throws Exception {
+  void rejectsRequireLeaderStreamsWithoutALeader() throws Exception {
     ours.hasLeader = () -> false;
 
     var stream = keepAlive(true);
@@ -77,7 +77,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void endsStreamsThatNeedALeaderOnceThereWasNoneForThreeElectionTimeouts() throws Exception {
+  void failsRequireLeaderStreamsAfterThreeElectionTimeoutsWithoutALeader() throws Exception {
     var never = new CompletableFuture<LeaseKeepAliveResponse>();
     ours.services.renewals = id -> never;
     var stream = keepAlive(true);
@@ -113,7 +113,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void refusesNearlyEverythingAsALearner() throws Exception {
+  void aLearnerRejectsLinearizableReadsHealthChecksAndKeepAlives() throws Exception {
     ours.isLearner = true;
     var learner = EtcdError.NOT_SUPPORTED_FOR_LEARNER.text();
 
@@ -125,7 +125,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void answersALittleAsALearner() {
+  void aLearnerServesStatusAndSerializableReads() {
     ours.isLearner = true;
     var maintenance = MaintenanceGrpc.newBlockingStub(channel);
     var stale = GET.toBuilder().setSerializable(true).build();
@@ -140,7 +140,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void saysOfALearnerWithoutALeaderThatItIsALearner() {
+  void theLearnerErrorTakesPrecedenceOverTheNoLeaderError() {
     ours.isLearner = true;
     ours.hasLeader = () -> false;
 
@@ -149,7 +149,7 @@ class MemberInterceptorTest {
   }
 
   @Test
-  void saysThatItServes() {
+  void theGrpcHealthCheckReportsServing() {
     assertThat(health()).isEqualTo(ServingStatus.SERVING);
   }
 

@@ -57,7 +57,7 @@ class MemberServerHttpTest {
   }
 
   @Test
-  void holdsAStreamWhileItsClientDoesNotReadAndCancelsItWhenTheClientLeaves() throws Exception {
+  void pausesAStreamWhileItsClientDoesNotReadAndCancelsItOnDisconnect() throws Exception {
     var socket = send(WATCH);
 
     serveOthers();

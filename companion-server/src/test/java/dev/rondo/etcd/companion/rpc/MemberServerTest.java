@@ -69,7 +69,7 @@ class MemberServerTest {
   }
 
   @Test
-  void holdsAnswersToCallsThatItTookBeforeThePause() throws Exception {
+  void holdsResponsesToCallsReceivedBeforeThePause() throws Exception {
     var answer = new CompletableFuture<PutResponse>();
     ours.services.puts = request -> answer;
     var channel = ours.client();
@@ -85,7 +85,7 @@ class MemberServerTest {
   }
 
   @Test
-  void acceptsConnectionsWhilePausedAndSaysNothing() throws Exception {
+  void acceptsConnectionsButSendsNothingWhilePaused() throws Exception {
     ours.server.pause();
     var socket = ours.socket();
     socket.getOutputStream().write(PREFACE_AND_PING);
@@ -131,12 +131,12 @@ class MemberServerTest {
   }
 
   @Test
-  void resetsConnectionsAndRefusesOthersWhenKilled() throws Exception {
+  void resetsOpenConnectionsAndRefusesNewOnesWhenKilled() throws Exception {
     killAndCheck();
   }
 
   @Test
-  void resetsConnectionsAndRefusesOthersWhenKilledWhilePaused() throws Exception {
+  void resetsOpenConnectionsAndRefusesNewOnesWhenKilledWhilePaused() throws Exception {
     ours.server.pause();
 
     killAndCheck();
@@ -167,7 +167,7 @@ class MemberServerTest {
   }
 
   @Test
-  void keepsItsPortOverManyLives() throws Exception {
+  void keepsItsPortAcrossManyRestarts() throws Exception {
     int port = ours.port();
 
     for (int life = 0; life < 50; life++) {
@@ -185,7 +185,7 @@ class MemberServerTest {
   }
 
   @Test
-  void lendsItsPortToNobodyWhileItIsDown() throws Exception {
+  void keepsItsPortReservedWhileItIsDown() throws Exception {
     ours.server.kill();
 
     try (var other = new ServerSocket()) {
@@ -196,7 +196,7 @@ class MemberServerTest {
   }
 
   @Test
-  void letsCallsEndBeforeItStops() throws Exception {
+  void stopWaitsForInFlightCalls() throws Exception {
     var answer = new CompletableFuture<PutResponse>();
     ours.services.puts = request -> answer;
     var call = put(ours.client());
@@ -216,7 +216,7 @@ class MemberServerTest {
   }
 
   @Test
-  void doesNotWaitForEverForCallsToEnd() throws Exception {
+  void stopFailsInFlightCallsAfterTheGracePeriod() throws Exception {
     ours.services.puts = request -> new CompletableFuture<>();
     var call = put(ours.client());
     await().until(() -> !ours.services.requests.isEmpty());
@@ -228,7 +228,7 @@ class MemberServerTest {
   }
 
   @Test
-  void saysThatAPortIsTaken() throws Exception {
+  void reportsAPortThatIsInUse() throws Exception {
     var loops = ServerLoops.of(1);
     try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var taken = new InetSocketAddress(other.getInetAddress(), other.getLocalPort());
@@ -244,7 +244,7 @@ class MemberServerTest {
   }
 
   @Test
-  void saysThatADeadServerCannotBePaused() {
+  void rejectsPauseAndResumeAfterAKill() {
     ours.server.kill();
     ours.server.kill();
     var dead = "the server at 127.0.0.1:" + ours.port() + " is not running";
@@ -255,7 +255,7 @@ class MemberServerTest {
   }
 
   @Test
-  void saysThatItRunsAlready() {
+  void rejectsAStartWhileRunning() {
     assertThatThrownBy(() -> ours.begin())
         .hasMessage("the server at 127.0.0.1:" + ours.port() + " is already running");
   }

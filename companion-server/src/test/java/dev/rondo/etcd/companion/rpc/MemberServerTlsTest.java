@@ -68,7 +68,7 @@ class MemberServerTlsTest {
   }
 
   @Test
-  void refusesClientsWithoutACertificateWhileOthersGoOn() throws Exception {
+  void rejectsClientsWithoutACertificateAndKeepsServingOthers() throws Exception {
     ours = TestServer.start(tls(Optional.of(certificates.ca())));
     var good = client(certificates.ca(), certificates.client());
     assertServes(good);
@@ -79,7 +79,7 @@ class MemberServerTlsTest {
   }
 
   @Test
-  void refusesClientsWithAForeignCertificateWhileOthersGoOn() throws Exception {
+  void rejectsClientsWithAnUntrustedCertificateAndKeepsServingOthers() throws Exception {
     ours = TestServer.start(tls(Optional.of(certificates.ca())));
     var good = client(certificates.ca(), certificates.client());
     assertServes(good);
@@ -90,7 +90,7 @@ class MemberServerTlsTest {
   }
 
   @Test
-  void servesNobodyWithoutTls() throws Exception {
+  void rejectsPlaintextClients() throws Exception {
     ours = TestServer.start(tls(Optional.empty()));
 
     assertRefused(ours.client());
@@ -99,7 +99,7 @@ class MemberServerTlsTest {
   }
 
   @Test
-  void isSilentInHandshakesToo() throws Exception {
+  void aNewTlsConnectionStallsWhileTheServerIsPaused() throws Exception {
     ours = TestServer.start(tls(Optional.empty()));
     ours.server.pause();
 
@@ -113,7 +113,7 @@ class MemberServerTlsTest {
   }
 
   @Test
-  void saysThatACertificateIsNone() throws Exception {
+  void rejectsASwappedCertificateAndKeyWithoutRevealingTheKey() throws Exception {
     var member = certificates.member(0);
     var swapped = ServerTls.read(member.key(), member.certificate(), Optional.empty());
 

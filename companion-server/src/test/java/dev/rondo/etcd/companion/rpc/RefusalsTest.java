@@ -296,7 +296,7 @@ class RefusalsTest {
    */
   @ParameterizedTest
   @MethodSource("urls")
-  void takesTheUrlsThatEtcdTakes(List<String> urls) {
+  void acceptsThePeerUrlsThatEtcdAccepts(List<String> urls) {
     var learner = MemberAddRequest.newBuilder().addAllPeerURLs(urls).setIsLearner(true).build();
 
     assertThat(newerEtcds)

@@ -40,7 +40,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void answersWithWhatTheEngineAnswers() {
+  void returnsTheEnginesResponse() {
     var answer =
         PutResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(7)).build();
     ours.services.puts = request -> CompletableFuture.completedFuture(answer);
@@ -50,7 +50,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void saysARefusalInEtcdsWords() {
+  void mapsAnEtcdErrorToEtcdsStatusCodeAndMessage() {
     var refusal = new CompletionException(EtcdError.LEASE_NOT_FOUND.exception());
 
     var status = failure(request -> CompletableFuture.failedFuture(refusal));
@@ -60,7 +60,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void passesAStatusOn() {
+  void propagatesAGrpcStatusUnchanged() {
     var refusal = Status.DATA_LOSS.withDescription("really").asRuntimeException();
 
     var status = failure(request -> CompletableFuture.failedFuture(refusal));
@@ -70,7 +70,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void tellsNothingOfItsOwnFaults() {
+  void hidesTheDetailsOfInternalErrors() {
     var status =
         failure(request -> CompletableFuture.failedFuture(new IllegalStateException("secret")));
 
@@ -80,7 +80,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void takesAnEngineThatThrowsForOneThatFails() {
+  void treatsAThrownExceptionLikeAFailedFuture() {
     var status =
         failure(
             request -> {
@@ -92,7 +92,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void stopsWaitingForACallThatWasGivenUp() {
+  void stopsWaitingForACancelledCall() {
     var never = new CompletableFuture<PutResponse>();
     ours.services.puts = request -> never;
     var call = KVGrpc.newFutureStub(channel).put(PUT);
@@ -119,7 +119,7 @@ class UnaryResponderTest {
   }
 
   @Test
-  void saysOfWhatIsNotThereThatItIsNot() {
+  void returnsUnimplementedForUnsupportedMethods() {
     var maintenance = MaintenanceGrpc.newBlockingStub(channel);
 
     assertThatThrownBy(

@@ -54,7 +54,7 @@ class WatchHistoryTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void eachWatchHearsTheHistoryFromItsRevisionOn(long seed) {
+  void eachWatchReceivesTheHistoryFromItsStartRevision(long seed) {
     var random = new Random(seed);
     try (var watched = new WatchedStore(FRAGMENT_BYTES)) {
       var expectedHistory = new ExpectedHistory(watched);

@@ -75,7 +75,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void hearsOfPutsAndDeletesOfAKey() {
+  void deliversPutsAndDeletesOfAKey() {
     long before = watched.put("other", "v");
     var created = client.created(create -> create.setKey(utf8("plain")));
     long put = watched.put("plain", "one");
@@ -92,7 +92,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void givesWhatAKeyWasBeforeToThoseWhoAsk() {
+  void includesThePreviousValueIfRequested() {
     client.created(create -> create.setKey(utf8("previous")).setPrevKv(true));
     long first = watched.put("previous", "one");
     long second = watched.put("previous", "two");
@@ -118,7 +118,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void leavesOutWhatIsFiltered() {
+  void omitsFilteredEvents() {
     client.created(create -> create.setKey(utf8("filtered")).addFilters(FilterType.NOPUT));
     client.created(create -> create.setKey(utf8("filtered")).addFilters(FilterType.NODELETE));
     client.created(
@@ -169,7 +169,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void watchesEveryKeyFromOneOn() {
+  void watchesAnOpenEndedRange() {
     client.created(create -> create.setKey(utf8("zzz")).setRangeEnd(OPEN));
 
     watched.put("zzy", "v");
@@ -191,7 +191,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void takesTheSmallestKeyForNone() {
+  void treatsAnEmptyKeyAsTheSmallestKey() {
     client.created(create -> create);
 
     watched.put("any", "v");
@@ -202,7 +202,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void refusesARangeWithoutKeys() {
+  void rejectsAnEmptyOrInvertedRange() {
     long revision = watched.put("other", "v");
 
     client.create(create -> create.setKey(utf8("b")).setRangeEnd(utf8("a")));
@@ -232,7 +232,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void drawsIdsUpwardsPastThoseInUse() {
+  void assignsAscendingWatchIdsAndSkipsIdsInUse() {
     assertThat(client.created(create -> create.setWatchId(1)).getWatchId()).isEqualTo(1);
     assertThat(client.created(create -> create.setWatchId(-5)).getWatchId()).isEqualTo(-5);
     assertThat(client.created(create -> create).getWatchId()).isZero();
@@ -265,14 +265,14 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void ignoresARequestThatAsksNothing() {
+  void ignoresAnEmptyRequest() {
     client.send(WatchRequest.getDefaultInstance());
 
     client.expectNothingMore();
   }
 
   @Test
-  void tellsATransactionInOneResponse() {
+  void deliversATransactionsEventsInOneResponse() {
     watched.put("txn/old", "v");
     client.created(create -> create.setKey(utf8("txn/")).setRangeEnd(utf8("txn0")));
     client.created(create -> create.setKey(utf8("txn/b")));
@@ -297,7 +297,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void readsHistoryInOneResponseOfTheRevisionOfNow() {
+  void replaysHistoryInOneResponseWithTheCurrentRevision() {
     long first = watched.put("history", "one");
     long second = watched.put("history", "two");
     long third = watched.delete("history");
@@ -330,7 +330,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void waitsForARevisionToCome() {
+  void waitsForAFutureStartRevision() {
     long now = watched.put("future", "v");
 
     var created = client.created(create -> create.setKey(utf8("future")).setStartRevision(now + 3));
@@ -345,7 +345,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void cancelsAWatchOfWhatIsCompacted() {
+  void cancelsAWatchThatStartsAtACompactedRevision() {
     long first = watched.put("compacted", "one");
     watched.put("compacted", "two");
     long third = watched.put("compacted", "three");
@@ -359,7 +359,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void keepsTheIdOfAWatchOfWhatIsCompactedUntilItIsCancelled() {
+  void reservesTheIdOfACompactedWatchUntilTheClientCancelsIt() {
     long first = watched.put("compacted", "one");
     long second = watched.put("compacted", "two");
     watched.compact(second);
@@ -380,7 +380,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void readsHistoryFromTheFloorWithoutWhatWasBefore() {
+  void omitsThePreviousValueOfAnEventAtTheCompactionRevision() {
     long first = watched.put("floor", "one");
     long second = watched.put("floor", "two");
     long third = watched.put("floor", "three");
@@ -399,7 +399,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void tellsOnRequestHowFarAllWatchesAre() {
+  void answersAProgressRequestOnceForAllWatches() {
     client.created(create -> create.setKey(utf8("progress")));
     client.created(create -> create.setKey(utf8("progress too")));
     long revision = watched.put("other", "v");
@@ -411,14 +411,14 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void tellsNothingOfProgressWithoutAWatch() {
+  void ignoresAProgressRequestOnAStreamWithoutWatches() {
     client.askForProgress();
 
     client.expectNothingMore();
   }
 
   @Test
-  void tellsQuietWatchesOfProgress() {
+  void sendsProgressNotificationsToIdleWatchesThatRequestThem() {
     client.created(create -> create.setKey(utf8("quiet")));
     client.created(create -> create.setKey(utf8("quiet")).setProgressNotify(true));
     long revision = watched.put("other", "v");
@@ -432,7 +432,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void cutsALargeResponseForThoseWhoAskedForIt() {
+  void fragmentsALargeResponseIfRequested() {
     var value = "v".repeat(500_000);
     var operations =
         IntStream.range(0, 3).mapToObj(i -> putting("large/" + i, value)).toArray(RequestOp[]::new);
@@ -464,7 +464,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void cutsALargeRevisionOfHistoryForThoseWhoAskedForIt() {
+  void fragmentsALargeHistoricalRevisionIfRequested() {
     var operations =
         IntStream.range(0, 3)
             .mapToObj(i -> putting("large history/" + i, "v".repeat(480_000)))
@@ -490,7 +490,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void cutsAResponseAsSoonAsItIsTooLarge() {
+  void fragmentsAResponseOnlyOnceItReachesTheSizeLimit() {
     client.created(
         create ->
             create
@@ -522,7 +522,7 @@ class WatchSemanticsTest {
   }
 
   @Test
-  void goesOnAfterTheClientHasNothingMoreToAsk() {
+  void keepsDeliveringEventsAfterTheClientHalfCloses() {
     client.created(create -> create.setKey(utf8("half closed")));
     client.halfClose();
 

@@ -54,7 +54,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void givesItsHeader() {
+  void theResponseHeaderContainsClusterIdMemberIdAndTerm() {
     try (var watched = new WatchedStore();
         var client = WatchClient.reading(watched.channel())) {
       var header = client.created(create -> create.setKey(utf8("a"))).getHeader();
@@ -67,7 +67,7 @@ class WatchServiceTest {
 
   @Test
   @FullRun.Scenarios
-  void aClientThatDoesNotReadSlowsNobodyAndIsOwedABoundedAmount() {
+  void aClientThatDoesNotReadHasABoundedBufferAndDoesNotBlockOthers() {
     var meter = new OutboundMeter();
     var value = "v".repeat(1000);
     int writes = 20_000;
@@ -99,7 +99,7 @@ class WatchServiceTest {
 
   @Test
   @FullRun.Heavy
-  void thousandStreamsOfWhichNoneIsReadAreOwedABoundedAmount() {
+  void bufferingIsBoundedForAThousandUnreadStreams() {
     var meter = new OutboundMeter();
     var value = "v".repeat(10_000);
     int streams = 1000;
@@ -128,7 +128,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void thousandWatchesOfOneStreamThatIsNotReadAreOwedABoundedAmount() {
+  void bufferingIsBoundedForAThousandWatchesOnOneUnreadStream() {
     var meter = new OutboundMeter();
     try (var watched = new WatchedStore(meter);
         var client = WatchClient.hesitating(watched.channel())) {
@@ -150,7 +150,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void freesWhatAClientLeaves() {
+  void freesAStreamThatTheClientCloses() {
     try (var watched = new WatchedStore()) {
       try (var client = WatchClient.reading(watched.channel())) {
         client.created(create -> create.setKey(utf8("a")));
@@ -179,7 +179,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void endsAStreamOfGarbageAndNoOther() {
+  void aMalformedOrOversizedRequestFailsOnlyItsOwnStream() {
     try (var watched = new WatchedStore();
         var neighbour = WatchClient.reading(watched.channel())) {
       neighbour.created(create -> create.setKey(utf8("a")));

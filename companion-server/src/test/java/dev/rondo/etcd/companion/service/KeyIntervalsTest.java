@@ -17,7 +17,7 @@ class KeyIntervalsTest {
       ByteString.unsignedLexicographicalComparator();
 
   @Property(tries = 2000)
-  void holdsWhatAnyOfItsIntervalsHolds(
+  void containsExactlyTheKeysInTheUnionOfItsIntervals(
       @ForAll @Size(max = 8)
           List<
                   @Size(2) List<
@@ -38,7 +38,7 @@ class KeyIntervalsTest {
   }
 
   @Test
-  void holdsASingleKeyAndNoneAfterIt() {
+  void aSingleKeyIntervalExcludesTheNextKey() {
     var intervals = new KeyIntervals();
 
     intervals.add(bytes("a"));

@@ -28,7 +28,7 @@ class CompactionTest {
   }
 
   @Test
-  void refusesWhatLiesBelowTheFloorAtOnce() {
+  void rejectsCompactedRevisionsImmediately() {
     text.put("a", "1");
     text.put("a", "2");
     text.put("a", "3");
@@ -64,7 +64,7 @@ class CompactionTest {
   }
 
   @Test
-  void stillTellsWhatWasDoneRightAtTheFloor() {
+  void keepsTheEventsAtTheCompactionRevision() {
     text.put("a", "1");
     text.put("b", "1");
     text.write(
@@ -102,7 +102,7 @@ class CompactionTest {
   }
 
   @Test
-  void freesWhatNobodyCanRead() {
+  void freesTheSpaceOfCompactedRevisions() {
     for (int i = 0; i < 10; i++) {
       text.put("a", "x".repeat(1000));
       text.put("b", "x".repeat(1000));
@@ -129,7 +129,7 @@ class CompactionTest {
   }
 
   @Test
-  void forgetsDeletedKeysAndOldRevisionsForGood() {
+  void removesDeletedKeysAndOldRevisionsFromTheIndexAndLog() {
     var contents = new Contents(-1, 1);
     var key = bytes("a");
     try (var txn = new WriteTransaction(contents, commit -> {})) {
@@ -151,7 +151,7 @@ class CompactionTest {
   }
 
   @Test
-  void sweepsOnlyWhenNobodyHoldsAnOlderState() {
+  void freesSpaceOnlyAfterAnOpenSnapshotIsClosed() {
     text.put("a", "1");
     text.put("a", "2");
     var saver = store.save();
@@ -171,7 +171,7 @@ class CompactionTest {
   }
 
   @Test
-  void givesAKeyThatComesBackANewLife() {
+  void aKeyRecreatedAfterCompactionRestartsAtVersionOne() {
     text.put("a", "1");
     text.delete("a");
     store.compact(3);
@@ -185,7 +185,7 @@ class CompactionTest {
   }
 
   @Test
-  void answersTheHashThatWasTakenAtACompaction() {
+  void returnsTheHashThatWasRecordedAtACompaction() {
     text.put("a", "1");
     text.put("a", "2");
     text.put("b", "1");
@@ -216,7 +216,7 @@ class CompactionTest {
   }
 
   @Test
-  void takesNoHashWhileTheLastSweepIsDue() throws Exception {
+  void recordsNoHashWhileThePreviousCompactionIsUnfinished() throws Exception {
     text.put("a", "1");
     text.put("a", "2");
     text.put("a", "3");

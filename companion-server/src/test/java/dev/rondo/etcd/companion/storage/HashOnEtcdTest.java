@@ -46,7 +46,7 @@ class HashOnEtcdTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void isThatOfEtcdThroughPutsDeletesAndCompactions(EtcdBackend backend) {
+  void matchesEtcdsHashAfterPutsDeletesAndCompactions(EtcdBackend backend) {
     withBoth(
         backend,
         both -> {
@@ -74,7 +74,7 @@ class HashOnEtcdTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void isThatOfEtcdThroughRandomTransactions(EtcdBackend backend) {
+  void matchesEtcdsHashAfterRandomTransactions(EtcdBackend backend) {
     withBoth(
         backend,
         both -> {

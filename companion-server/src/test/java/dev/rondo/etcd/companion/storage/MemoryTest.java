@@ -58,7 +58,8 @@ class MemoryTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "2, false", "2, true"})
-  void holdsItsKeysInLessThanAThousandBytesEachAndKnowsHowMany(int revisions, boolean isCompacted) {
+  void usesUnderAThousandBytesPerKeyRevisionAndEstimatesItsSize(
+      int revisions, boolean isCompacted) {
     var arguments = Stream.of(KEYS, revisions, isCompacted).map(String::valueOf).toList();
     var printed =
         Command.run(JavaProgram.command(JavaProgram.arguments(Measurement.class, arguments)))

@@ -42,7 +42,7 @@ class SaveTest {
   }
 
   @Test
-  void bringsBackAllRevisions() throws IOException {
+  void restoresAllRevisions() throws IOException {
     fill();
 
     assertAlike(text, text.copy());
@@ -50,7 +50,7 @@ class SaveTest {
   }
 
   @Test
-  void bringsBackWhatACompactionLeft() throws IOException {
+  void restoresACompactedStore() throws IOException {
     fill();
     store.compact(4);
     assertAlike(text, text.copy());
@@ -62,7 +62,7 @@ class SaveTest {
   }
 
   @Test
-  void goesOnAlikeAfterwards() throws IOException {
+  void aRestoredStoreHandlesLaterWritesLikeTheOriginal() throws IOException {
     fill();
     store.compact(5);
     var copy = text.copy();
@@ -80,7 +80,7 @@ class SaveTest {
   }
 
   @Test
-  void savesTheMomentAndNotWhatCameLater() throws IOException {
+  void aSnapshotExcludesLaterChanges() throws IOException {
     fill();
     var copy = text.copy();
     var saver = store.save();
@@ -98,7 +98,7 @@ class SaveTest {
   }
 
   @Test
-  void replacesEverythingThatWasThere() throws IOException {
+  void loadReplacesTheExistingContents() throws IOException {
     fill();
     var other = new TextStore();
     other.put("x", "1");
@@ -110,7 +110,7 @@ class SaveTest {
   }
 
   @Test
-  void readsNoFurtherThanWhatWasSaved() throws IOException {
+  void loadDoesNotReadPastTheEndOfTheSnapshot() throws IOException {
     fill();
     var out = new ByteArrayOutputStream();
     store.save().writeTo(out);
@@ -123,7 +123,7 @@ class SaveTest {
   }
 
   @Test
-  void refusesADamagedStreamAndKeepsWhatItHas() throws IOException {
+  void rejectsADamagedSnapshotAndKeepsItsContents() throws IOException {
     fill();
     store.compact(4);
     var whole = text.saved();
@@ -144,7 +144,7 @@ class SaveTest {
   }
 
   @Test
-  void isWrittenOnce() throws IOException {
+  void aSnapshotCanBeWrittenOnlyOnce() throws IOException {
     var saver = store.save();
     saver.writeTo(new ByteArrayOutputStream());
 

@@ -47,7 +47,7 @@ class StoreModelTest {
   private record Frozen(Store.Saver saver, NaiveStore model) {}
 
   @Property(tries = 500)
-  void doesWhatANaiveStoreDoes(@ForAll("steps") List<Step> steps) throws IOException {
+  void matchesANaiveReferenceStore(@ForAll("steps") List<Step> steps) throws IOException {
     var run = new Run();
     for (var step : steps) {
       run.apply(step);

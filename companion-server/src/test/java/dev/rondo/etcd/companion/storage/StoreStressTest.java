@@ -147,7 +147,7 @@ class StoreStressTest {
   }
 
   @Test
-  void longReadsSeeExactlyOneRevisionWhileWritingAndCompactionGoOn() throws Exception {
+  void longReadsSeeExactlyOneRevisionDuringWritesAndCompactions() throws Exception {
     for (int time = 0; time < CYCLE; time++) {
       writeRevision();
     }
@@ -166,7 +166,7 @@ class StoreStressTest {
   }
 
   @Test
-  void savesExactlyOneRevisionWhileWritingAndCompactionGoOn() throws Exception {
+  void savesExactlyOneRevisionDuringWritesAndCompactions() throws Exception {
     for (int time = 0; time < CYCLE; time++) {
       writeRevision();
     }

@@ -61,7 +61,7 @@ class StoreTest {
   }
 
   @Test
-  void makesNoRevisionOfADeleteThatFindsNothing() {
+  void deletingAMissingKeyCreatesNoRevision() {
     text.put("a", "1");
 
     assertThat(text.delete("b")).isEqualTo(2);
@@ -81,7 +81,7 @@ class StoreTest {
   }
 
   @Test
-  void understandsTheIntervalsOfEtcd() {
+  void interpretsKeyRangesAsEtcdDoes() {
     for (var key : List.of("a", "b", "c", "d")) {
       text.put(key, "");
     }
@@ -112,7 +112,7 @@ class StoreTest {
   }
 
   @Test
-  void refusesRevisionsThatAreNotThereYet() {
+  void rejectsFutureRevisions() {
     text.put("a", "1");
 
     assertRefused(EtcdError.FUTURE_REVISION, () -> store.range(ALL, 3, 0));
@@ -122,7 +122,7 @@ class StoreTest {
   }
 
   @Test
-  void showsATransactionToItselfOnly() {
+  void uncommittedChangesAreVisibleOnlyInsideTheirTransaction() {
     text.put("a", "1");
     text.put("b", "1");
 
@@ -149,7 +149,7 @@ class StoreTest {
   }
 
   @Test
-  void returnsWhatWasDeletedInOrder() {
+  void returnsTheDeletedKeysInOrder() {
     text.put("b", "1");
     text.put("a", "1");
     text.put("c", "1");
@@ -182,7 +182,7 @@ class StoreTest {
   }
 
   @Test
-  void takesBackWhatWasNotCommitted() {
+  void rollsBackAnUncommittedTransaction() {
     text.put("a", "1");
     text.put("b", "1");
     text.delete("b");
@@ -201,7 +201,7 @@ class StoreTest {
   }
 
   @Test
-  void tellsTheListenerWhenTheRevisionIsThere() {
+  void notifiesTheListenerAfterARevisionBecomesVisible() {
     var heard = new ArrayList<Commit>();
     store.onCommit(
         commit -> {
@@ -218,7 +218,7 @@ class StoreTest {
   }
 
   @Test
-  void cutsHistoryBetweenRevisionsOnly() {
+  void pagesHistoryOnlyAtRevisionBoundaries() {
     text.put("a", "1");
     text.write(
         txn -> {
@@ -240,7 +240,7 @@ class StoreTest {
   }
 
   @Test
-  void knowsHowMuchItHolds() {
+  void tracksItsSizeThroughCompactionAndDefragmentation() {
     text.put("a", "x".repeat(1000));
     long one = store.sizeInUse();
     text.put("a", "y".repeat(1000));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class CoalescingTaskTest {
   @Test
-  void takesOneTurnAtATimeAndMissesNothing() throws InterruptedException {
+  void neverRunsConcurrentlyAndRunsAfterTheLastSchedule() throws InterruptedException {
     var threads = Executors.newFixedThreadPool(4);
     var given = new AtomicInteger();
     var running = new AtomicInteger();

@@ -37,7 +37,7 @@ class ServerWatchStreamTest {
   private final ServerWatchStream stream = hub.open(outlet);
 
   @Test
-  void remembersARevisionOfAClientThatDoesNotReadAndNothingElse() {
+  void queuesNoEventsWhileTheClientDoesNotReadAndCatchesUpLater() {
     create(create -> create.setKey(utf8("a")));
     create(create -> create.setKey(utf8("b")));
     outlet.take();
@@ -61,7 +61,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void remembersABoundedNumberOfCommitsWhenItsTurnIsLate() {
+  void queuesABoundedNumberOfCommitsWhileItsTaskIsDelayed() {
     create(create -> create.setKey(utf8("a")));
 
     for (int i = 0; i < 5000; i++) {
@@ -78,7 +78,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void goesOnWhereItStoppedHoweverLittleTheClientTakesAtATime() {
+  void deliversAllEventsToAClientThatReadsOneResponseAtATime() {
     create(create -> create.setKey(utf8("a")).setRangeEnd(utf8("c")));
     create(create -> create.setKey(utf8("a")).setFragment(true).setPrevKv(true));
     create(create -> create.setKey(utf8("b")));
@@ -119,7 +119,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void tellsThatACreatedWatchIsThereBeforeAnyOfItsEvents() {
+  void sendsTheCreatedResponseBeforeAnyEvent() {
     put("a", "v");
 
     create(create -> create.setKey(utf8("a")).setStartRevision(1));
@@ -131,7 +131,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void putsALittleHistoryIntoAResponse() {
+  void splitsHistoryIntoResponsesOfLimitedSize() {
     for (int i = 0; i < 5; i++) {
       put("a", "v".repeat(25_000) + i);
     }
@@ -172,7 +172,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void aWatchThatWasOvertakenHearsNothingOfWhatWasUnderWayToIt() {
+  void dropsTheQueuedEventsOfAWatchThatCompactionCancels() {
     create(create -> create.setKey(utf8("a")));
     outlet.take();
     outlet.room = 0;
@@ -191,7 +191,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void aSyncedWatchIsNeverOvertaken() {
+  void compactionDoesNotCancelASyncedWatch() {
     create(create -> create.setKey(utf8("quiet")));
     for (int i = 0; i < 10; i++) {
       put("a", "v" + i);
@@ -205,7 +205,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void tellsAQuietWatchOfProgressAtEachInterval() {
+  void sendsAProgressNotificationToAnIdleWatchAfterTheInterval() {
     create(create -> create.setKey(utf8("a")).setProgressNotify(true));
     create(create -> create.setKey(utf8("a")));
     outlet.take();
@@ -217,7 +217,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void leavesProgressOutWhereAnEventToldOfIt() {
+  void skipsTheProgressNotificationInAnIntervalWithAnEvent() {
     create(create -> create.setKey(utf8("a")).setProgressNotify(true));
     put("a", "v");
     time.runDue();
@@ -233,7 +233,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void tellsNothingOfProgressWhileTheClientDoesNotRead() {
+  void queuesNoProgressNotificationsWhileTheClientDoesNotRead() {
     create(create -> create.setKey(utf8("a")).setProgressNotify(true));
     outlet.room = 0;
 
@@ -243,7 +243,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void progressOfTheStreamComesBehindEveryEventBeforeIt() {
+  void aProgressResponseFollowsAllEventsUpToItsRevision() {
     create(create -> create.setKey(utf8("a")));
     put("a", "v1");
     request(request -> request.setProgressRequest(WatchProgressRequest.getDefaultInstance()));
@@ -256,7 +256,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void saysNothingOfProgressWhileAWatchLags() {
+  void ignoresAProgressRequestWhileAWatchLags() {
     create(create -> create.setKey(utf8("a")));
     outlet.room = 0;
     for (int i = 0; i < 3000; i++) {
@@ -276,7 +276,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void hearsNothingAfterItWasCancelled() {
+  void aCancelledWatchReceivesNoEvents() {
     create(create -> create.setKey(utf8("a")));
     stream.receive(
         WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder()).build());
@@ -291,7 +291,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void readsWhatItMissedWhenTheStoreIsReplaced() throws IOException {
+  void deliversMissedEventsAfterASnapshotIsLoaded() throws IOException {
     put("a", "old");
     create(create -> create.setKey(utf8("a")));
     create(create -> create.setKey(utf8("a")).setStartRevision(5));
@@ -332,7 +332,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void endsQuietlyWhenTheCallWasClosedOverItsHead() {
+  void cleansUpWhenItsGrpcCallWasClosedExternally() {
     create(create -> create.setKey(utf8("a")));
     outlet.closed = true;
 
@@ -345,7 +345,7 @@ class ServerWatchStreamTest {
   }
 
   @Test
-  void noStreamWaitsForAnother() {
+  void aBlockedStreamDoesNotDelayOtherStreams() {
     var other = new FakeOutlet();
     var otherStream = hub.open(other);
     otherStream.receive(WatchRequest.newBuilder().setCreateRequest(key("a")).build());

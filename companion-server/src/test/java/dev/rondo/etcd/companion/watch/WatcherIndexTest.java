@@ -36,7 +36,7 @@ class WatcherIndexTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void findsTheSameAsALookAtEachWatcher(long seed) {
+  void findsTheSameWatchersAsALinearScan(long seed) {
     var random = new Random(seed);
     var index = new WatcherIndex();
     var expected = new ArrayList<Watcher>();

@@ -41,7 +41,7 @@ class NullArgumentsTest {
   @TempDir private Path folder;
 
   @Test
-  void aNullArgumentIsRefusedAtOnceByItsName() {
+  void rejectsNullArgumentsImmediatelyAndNamesTheParameter() {
     PublicApi.TYPES.stream()
         .flatMap(NullArgumentsTest::methodsOf)
         .filter(method -> Modifier.isStatic(method.getModifiers()))

@@ -61,7 +61,7 @@ class OperationValuesTest {
   }
 
   @Test
-  void anOperationDoesNotChangeWithOptionsThatALambdaHasKept() {
+  void anOperationIsUnaffectedByLaterChangesToItsOptions() {
     List<PutOptions> kept = new ArrayList<>();
     Op put = Op.put("a", "1", kept::add);
 
@@ -71,7 +71,7 @@ class OperationValuesTest {
   }
 
   @Test
-  void anOperationSaysWhatItDoes() {
+  void anOperationExposesItsKindAndArguments() {
     Op put = Op.put("a", "1", options -> options.ttl(Duration.ofMillis(1500)));
     Op delete = Op.delete(KeyRange.prefix("a/"));
     Op nested = Op.txn(Txn.of(put));

@@ -39,7 +39,7 @@ class PrintedTypesTest {
   }
 
   @Test
-  void eachClassThatHasInstancesSaysHowItPrints() {
+  void everyInstantiablePublicClassOverridesToString() {
     assertThat(PublicApi.TYPES).hasSizeGreaterThan(100);
     assertThat(PublicApi.TYPES.stream().filter(PrintedTypesTest::hasInstances))
         .filteredOn(type -> toStringOf(type).getDeclaringClass() == Object.class)
@@ -48,7 +48,7 @@ class PrintedTypesTest {
 
   /** The integrations are not on the class path of this module. */
   @Test
-  void eachClassOfTheIntegrationsSaysHowItPrints() throws IOException {
+  void everyIntegrationClassOverridesToString() throws IOException {
     Set<String> packages =
         Set.of("micrometer", "naming", "testcontainers", "spring", "integration");
     List<Path> classes = new ArrayList<>();
@@ -72,7 +72,7 @@ class PrintedTypesTest {
   }
 
   @Test
-  void noRecordHasAComponentThatPrintsAsAHash() {
+  void noPublicRecordHasAnArrayComponent() {
     assertThat(PublicApi.TYPES.stream().filter(Class::isRecord))
         .flatMap(type -> List.of(type.getRecordComponents()))
         .filteredOn(component -> component.getType().isArray())
@@ -81,7 +81,7 @@ class PrintedTypesTest {
 
   /** Without a sample, a handle would escape the other tests, here and of null arguments. */
   @Test
-  void eachClientAndEachHandleThatAMethodReturnsHasASample() {
+  void everyReturnedClientOrHandleTypeHasASampleInstance() {
     List<Object> all = new ArrayList<>();
     samples.forEach(all::add);
 
@@ -100,7 +100,7 @@ class PrintedTypesTest {
   }
 
   @Test
-  void noSamplePrintsAHashOrASecret() {
+  void toStringNeverShowsAnIdentityHashOrASecret() {
     Bytes secret = Bytes.utf8(ApiSamples.SECRET);
     List<String> texts = new ArrayList<>();
 

@@ -91,7 +91,7 @@ class BatchFailuresTest extends BatchingClient {
   }
 
   @Test
-  void getsWhoseResponsesAreTooLargeTogetherAreSentApart() {
+  void batchedGetsSucceedEvenIfTheirCombinedResponseIsTooLarge() {
     IntStream.range(0, 10).forEach(i -> plain.put(key(i), "x".repeat(30_000)));
     Gathering other = new Gathering();
     try (Etcd limited = other.connect(server.client().maxResponseBytes(100_000))) {
@@ -125,7 +125,7 @@ class BatchFailuresTest extends BatchingClient {
   }
 
   @Test
-  void oneSlotServesABatchWhoseResponseIsLost() {
+  void anExactlyOnceBatchSharesASlotAndIsRetriedAfterALostResponse() {
     AsyncKvClient once = once();
     fill(ODD);
     gathering.loseResponseOfBatch(() -> {});
@@ -156,7 +156,7 @@ class BatchFailuresTest extends BatchingClient {
   }
 
   @Test
-  void callsDoNotWaitForRequestsThatGetNoResponse() {
+  void laterCallsAreNotBlockedByAnUnansweredRequest() {
     var puts = gathering.gather(CALLS, i -> kv.put(key(i), ""));
 
     Runnable respond = gathering.releaseLaterCalls();
@@ -182,7 +182,7 @@ class BatchFailuresTest extends BatchingClient {
   }
 
   @Test
-  void aCallThatIsCancelledAfterItsBatchHasLeftHasAnUnknownOutcome() {
+  void aCallCancelledAfterItsBatchWasSentHasAnUnknownOutcome() {
     var puts = gathering.gather(200, i -> kv.put(key(i), "")); // a full batch does not wait
     Polling.await("the batch", Patience.PATIENCE, () -> plain.get(key(ODD)).isPresent());
 
@@ -208,7 +208,7 @@ class BatchFailuresTest extends BatchingClient {
   }
 
   @Test
-  void aCloseEndsWaitingCallsUnapplied() {
+  void closeFailsQueuedCallsAsNotApplied() {
     var puts = gathering.gather(CALLS, i -> kv.put(key(i), ""));
 
     etcd.close();

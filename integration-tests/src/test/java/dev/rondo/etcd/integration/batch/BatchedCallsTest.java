@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @FullRun.Scenarios
 class BatchedCallsTest extends BatchingClient {
   @Test
-  void aCallThatFindsNothingToWaitForGoesAsItself() {
+  void sequentialCallsAreNotWrappedInTransactions() {
     RequestCounter transactions =
         RequestCounter.ofMessages(
             sent -> sent instanceof TxnRequest txn && txn.getSerializedSize() > 0); // not probes
@@ -55,7 +55,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void putsShareARevisionAndEachIsToldIt() {
+  void batchedPutsShareARevisionAndEachReturnsIt() {
     var puts = gathering.burst(CALLS, i -> kv.put(key(i), "v" + i));
 
     assertThat(gathering.batches()).hasSize(1);
@@ -109,7 +109,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void callsOfDifferentKindsShareNoBatch() {
+  void callsOfDifferentKindsAreBatchedSeparately() {
     AsyncKvClient once = once();
     List<Function<String, CompletableFuture<?>>> kinds =
         List.of(
@@ -140,7 +140,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void whatIsNotSafeInABatchGoesAlone() {
+  void callsThatAreUnsafeToBatchAreSentIndividually() {
     LeaseId lease = etcd.leases().grant(Duration.ofMinutes(1)).id();
     List<Function<String, CompletableFuture<?>>> alone =
         List.of(
@@ -165,7 +165,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void theKeysOfLocksGoIntoNoBatch() {
+  void lockKeysAreNotBatched() {
     Lock lock = etcd.coordination().lock("a/k");
     lock.acquire(Patience.PATIENCE);
 
@@ -177,7 +177,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void conditionalWritesGoTogetherAndEachLearnsItsOwnFate() {
+  void conditionalWritesAreBatchedAndEachGetsItsOwnResult() {
     for (AsyncKvClient each : List.of(kv, once())) {
       plain.delete(KEYS);
       var created = gathering.burst(CALLS, i -> each.putIfAbsent(key(i), "old"));
@@ -198,7 +198,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void transactionsOfOneKeyGoTogether() {
+  void singleKeyTransactionsAreBatched() {
     fill(CALLS);
 
     var deletes =
@@ -221,7 +221,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void equalGuardsShareABatchAndFailEachCall() {
+  void callsWithEqualGuardsShareABatchAndAllFailIfTheGuardFails() {
     IntFunction<AsyncKvClient> guarded = i -> kv.guardedBy(Compare.missing("a/guard"));
     gathering.burst(CALLS, i -> guarded.apply(i).put(key(i), ""));
     assertThat(gathering.batches()).hasSize(1);
@@ -259,7 +259,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void aLargeValueGoesAloneAndAtOnce() {
+  void aLargePutIsSentImmediatelyWithoutBatching() {
     String large = "x".repeat(1_400_000);
 
     var puts = gathering.gather(CALLS, i -> kv.put(key(i), i == ODD ? large : ""));
@@ -272,7 +272,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void batchesStayWithinWhatEtcdAndItsMirrorTake() {
+  void batchesStayWithinTheOperationAndSizeLimits() {
     AsyncKvClient once = once();
 
     gathering.burst(300, i -> once.put(key(i), ""));
@@ -309,7 +309,7 @@ class BatchedCallsTest extends BatchingClient {
   }
 
   @Test
-  void onlyTheFirstBatchOfDeletesWaitsForACheckOfTheSpace() {
+  void onlyTheFirstDeleteBatchWaitsForAStorageQuotaCheck() {
     gathering.burst(CALLS, i -> kv.delete(key(i)));
     assertThat(gathering.transactions())
         .extracting(TxnRequest::getSuccessCount)

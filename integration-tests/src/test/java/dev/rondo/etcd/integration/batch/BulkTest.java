@@ -89,7 +89,7 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void asynchronousCallsHaveTheNamespaceGuardsLeaseAndSlots() {
+  void asyncExactlyOnceCallsRespectTheNamespaceGuardsAndLease() {
     LeaseId lease = etcd.leases().grant(Duration.ofMinutes(1)).id();
     AsyncKvClient inner = once().namespace("a/k/").guardedBy(Compare.missing("guard"));
 
@@ -106,7 +106,7 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void noKeysNeedNoCall() {
+  void emptyInputSucceedsWithAnEmptyResult() {
     etcd.kv().putAll(Map.of());
 
     assertThat(etcd.kv().deleteAll(Set.<String>of())).isEqualTo(new BulkResult(0, Revision.NONE));
@@ -156,7 +156,7 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void aMissingLeaseStopsAllKeys() {
+  void aMissingLeaseAbortsTheWholePutAll() {
     BulkException failure =
         bulkFailure(() -> etcd.kv().putAll(entries(MANY), put -> put.lease(LeaseId.of(7))));
 
@@ -168,7 +168,7 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void aLostResponseLeavesOneTransactionUnknown() {
+  void aLostResponseGivesTheKeysOfOneTransactionAnUnknownOutcome() {
     gathering.loseResponseOfBatch(() -> {});
 
     BulkException failure = bulkFailure(() -> etcd.kv().putAll(entries(MANY)));
@@ -240,7 +240,7 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void aSourceThatFailsLeavesAReportOfWhatItHasGiven() {
+  void reportsPartialProgressIfTheInputIteratorThrows() {
     Exception broken = new IOException("the file is cut short");
     IntFunction<String> failing =
         i -> {
@@ -263,7 +263,7 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void aClosedClientHasDoneNothing() {
+  void putAllOnAClosedClientReportsAllKeysAsNotDone() {
     etcd.close();
 
     BulkException failure = (BulkException) failure(kv.putAll(entries(3)));

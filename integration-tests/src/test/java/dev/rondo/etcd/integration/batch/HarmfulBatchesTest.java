@@ -29,7 +29,7 @@ class HarmfulBatchesTest {
   /** For each put, etcd checks the user's permission for all keys of the lease. */
   @Test
   @FullRun.Scenarios
-  void putAllAddsFewKeysAtATimeToALargeLease() {
+  void putAllUsesSmallBatchesForALeaseWithManyKeys() {
 
     try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.7"));
         Etcd root = guarded.root();
@@ -50,7 +50,7 @@ class HarmfulBatchesTest {
 
   /** The end of a client, a timeout or a hedged read would cancel the transaction. */
   @Test
-  void getsGoAloneToAVersionThatACancelledTransactionCrashes() {
+  void getsAreNotBatchedOnEtcdVersionsThatCrashOnACancelledTransaction() {
     Map<String, String> entries = entries("k", 100);
     try (EtcdCluster cluster = EtcdBackend.ofVersion("3.5.4").cluster().start()) {
       try (Etcd writer = Etcd.builder().endpoints(cluster.endpoints()).build()) {

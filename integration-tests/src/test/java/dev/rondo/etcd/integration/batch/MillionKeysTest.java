@@ -29,7 +29,7 @@ class MillionKeysTest {
   private static final int HEAP_MEGABYTES = Lengths.of(32, 128);
 
   @Test
-  void aMillionKeysFitThroughAHeapOf128Megabytes() throws Exception {
+  void importsAMillionKeysWithA128MegabyteHeap() throws Exception {
     try (EtcdCluster cluster = EtcdBackend.real().get(0).cluster().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       List<String> arguments = new ArrayList<>(List.of("-Xmx" + HEAP_MEGABYTES + "m"));

@@ -42,7 +42,7 @@ class SmallServerLimitsTest extends BatchingClient {
 
   @Test
   @Order(1)
-  void theClientLearnsTheLimitOfOperations() {
+  void batchesAdaptToTheServersOperationLimit() {
     AsyncKvClient once = once();
 
     for (int round = 0; round < 5; round++) {
@@ -57,7 +57,7 @@ class SmallServerLimitsTest extends BatchingClient {
 
   @Test
   @Order(1)
-  void theClientLearnsTheLimitOfBytes() {
+  void batchesAdaptToTheServersRequestSizeLimit() {
     for (int round = 0; round < 2; round++) {
       gathering.burst(12, i -> kv.put(key(i), "x".repeat(3000))).forEach(CompletableFuture::join);
     }
@@ -70,7 +70,7 @@ class SmallServerLimitsTest extends BatchingClient {
 
   @Test
   @Order(1)
-  void putAllGoesOnAfterAValueThatIsTooLarge() {
+  void putAllContinuesAfterAValueThatIsTooLarge() {
     Map<String, String> entries = new LinkedHashMap<>();
     IntStream.range(0, 300).forEach(i -> entries.put(key(i), "x".repeat(i == ODD ? MAX_BYTES : 0)));
 

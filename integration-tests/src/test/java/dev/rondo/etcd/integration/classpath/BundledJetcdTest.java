@@ -41,7 +41,7 @@ class BundledJetcdTest {
   }
 
   @Test
-  void aCopyBehindOurJarIsNamedAndTheProgramRunsOnRondo() throws Exception {
+  void reportsABundledJetcdLaterOnTheClassPathAndRunsOnRondo() throws Exception {
     List<File> jars = JetcdJars.overRondo();
     jars.add(FatJar.of(jetcd(), folder.resolve("library-1.0.jar")));
 
@@ -53,7 +53,7 @@ class BundledJetcdTest {
   }
 
   @Test
-  void aCopyBeforeOurJarIsNamedAndTheProgramRunsOnJetcd() throws Exception {
+  void reportsABundledJetcdEarlierOnTheClassPathAndRunsOnJetcd() throws Exception {
     List<File> jars = JetcdJars.overRondo();
     jars.add(0, FatJar.of(jetcd(), folder.resolve("library-1.0.jar")));
 
@@ -65,7 +65,7 @@ class BundledJetcdTest {
   }
 
   @Test
-  void jetcdItselfIsFoundBehindACopy() throws Exception {
+  void detectsTheRealJetcdJarAfterABundledCopyOnTheClassPath() throws Exception {
     List<File> jars = JetcdJars.overRondo();
     jars.add(FatJar.of(jetcd(), folder.resolve("library-1.0.jar")));
     jars.addAll(jetcd());
@@ -74,7 +74,7 @@ class BundledJetcdTest {
   }
 
   @Test
-  void anApplicationThatMergedBothIsToldToBuildAgain() throws Exception {
+  void aFatJarWithBothJetcdAndTheBridgeFailsWithRebuildAdvice() throws Exception {
     List<File> jars = JetcdJars.overRondo();
     jars.addAll(jetcd());
 
@@ -89,7 +89,8 @@ class BundledJetcdTest {
     "org.apache.pulsar:pulsar-metadata:4.0.7, jetcd-core-shaded-4.0.7.jar",
     "org.tikv:tikv-client-java:3.3.5, tikv-client-java-3.3.5.jar"
   })
-  void aProgramRunsOnRondoBeforeTheCopyOf(String library, String jar) throws Exception {
+  void runsOnRondoAheadOfAPublishedLibraryThatBundlesJetcd(String library, String jar)
+      throws Exception {
     List<File> jars = new ArrayList<>(MavenProject.of(List.of(library)).overRondo().classPath());
     jars.sort(Comparator.comparing(file -> file.getName().equals(jar)));
 
@@ -99,7 +100,7 @@ class BundledJetcdTest {
   }
 
   @Test
-  void theStepsOfThePageLeaveJetcdTestItsLauncher() throws Exception {
+  void theDocumentedMigrationKeepsTheLauncherThatJetcdTestNeeds() throws Exception {
     List<File> jars = MavenProject.of(List.of("io.etcd:jetcd-test:0.8.6")).overRondo().classPath();
 
     assertThat(jars).extracting(File::getName).contains("jetcd-launcher-0.8.6.jar");

@@ -128,7 +128,7 @@ class ClassPathTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("supported")
-  void theClientWorksBesideTheLibrariesOf(HostApplication host, Resolution resolution)
+  void theClientWorksWithTheHostApplicationsLibraries(HostApplication host, Resolution resolution)
       throws Exception {
     List<File> classPath = classPaths.of(host, List.of("rondo-client"), resolution);
     System.out.printf("[figure] %s, %s: %s%n", host, resolution, libraries(classPath));
@@ -138,8 +138,8 @@ class ClassPathTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("all")
-  void theShadedClientWorksBesideTheLibrariesOf(HostApplication host, Resolution resolution)
-      throws Exception {
+  void theShadedClientWorksWithTheHostApplicationsLibraries(
+      HostApplication host, Resolution resolution) throws Exception {
     assertClientWorks(classPaths.of(host, List.of("rondo-client-shaded"), resolution));
   }
 
@@ -167,7 +167,7 @@ class ClassPathTest {
   }
 
   @Test
-  void aPlainCallToAnAddressStartsNeitherTlsNorDns() throws Exception {
+  void aPlaintextCallToAnIpAddressInitializesNeitherTlsNorDns() throws Exception {
     List<File> classPath =
         classPaths.of(
             HostApplication.NOTHING_ELSE, List.of("rondo-client"), Resolution.MAVEN_FIRST);
@@ -193,14 +193,15 @@ class ClassPathTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("withoutJetcd")
-  void theApiOfJetcdWorksBesideTheLibrariesOf(HostApplication host, Resolution resolution)
-      throws Exception {
+  void theJetcdBridgeWorksWithTheHostApplicationsLibraries(
+      HostApplication host, Resolution resolution) throws Exception {
     assertThat(runJetcdProgram(host, resolution)).contains(ClientProgram.LAST_WORDS);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"MAVEN_FIRST", "MAVEN_LAST"})
-  void besideJetcdItselfTheExclusionIsNamed(Resolution resolution) throws Exception {
+  void suggestsAMavenExclusionIfJetcdAndTheBridgeAreBothPresent(Resolution resolution)
+      throws Exception {
     assertThat(runJetcdProgram(HostApplication.JETCD, resolution))
         .containsOnlyOnce("jetcd and jetcd-over-rondo are both on the class path")
         .contains(
@@ -230,7 +231,7 @@ class ClassPathTest {
   }
 
   @Test
-  void theShadedClientNamesItsVersion() throws Exception {
+  void theShadedClientSendsItsVersionInTheUserAgent() throws Exception {
     List<File> classPath =
         classPaths.of(
             HostApplication.NOTHING_ELSE, List.of("rondo-client-shaded"), Resolution.MAVEN_FIRST);
@@ -276,8 +277,8 @@ class ClassPathTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("supported")
-  void theCompanionWorksBesideTheLibrariesOf(HostApplication host, Resolution resolution)
-      throws Exception {
+  void theCompanionWorksWithTheHostApplicationsLibraries(
+      HostApplication host, Resolution resolution) throws Exception {
     assertWorks(
         classPaths.of(host, List.of("rondo-client", "rondo-companion-server"), resolution),
         CompanionProgram.class);
@@ -289,8 +290,8 @@ class ClassPathTest {
     "netty-resolver, io/netty/resolver/HostsFileEntriesProvider, http://m0.etcd.test:2379",
     "netty-codec-dns, io/netty/handler/codec/dns/DefaultDnsQuestion, etcd.test",
   })
-  void aMissingClassEndsCallsWithItsName(String library, String missing, String endpoints)
-      throws Exception {
+  void aMissingClassFailsCallsWithAnErrorThatIncludesTheClassName(
+      String library, String missing, String endpoints) throws Exception {
     List<File> classPath =
         classPaths.of(
             HostApplication.NOTHING_ELSE, List.of("rondo-client"), Resolution.MAVEN_FIRST);
@@ -311,7 +312,7 @@ class ClassPathTest {
 
   @ParameterizedTest
   @EnumSource(names = {"OLD_GRPC", "OLD_GRPC_API", "OLD_PROTOBUF", "MIXED_NETTY"})
-  void aLibraryThatIsTooOldIsCalledSo(HostApplication host) throws Exception {
+  void anOutdatedLibraryIsReportedAsIncompatible(HostApplication host) throws Exception {
     List<File> classPath = classPaths.of(host, List.of("rondo-client"), Resolution.MAVEN_LAST);
 
     String output = run(classPath, LookupProgram.class, plain.endpoints().get(0)).output();

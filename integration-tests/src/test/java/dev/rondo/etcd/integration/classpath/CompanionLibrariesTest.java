@@ -63,7 +63,8 @@ class CompanionLibrariesTest {
 
   @ParameterizedTest
   @EnumSource
-  void theCompanionLogsNothingAndTheApplicationAsBefore(LogBackend backend) throws Exception {
+  void theCompanionLogsNothingAndKeepsApplicationLoggingIntact(LogBackend backend)
+      throws Exception {
     Files.writeString(folder.resolve(backend.file), backend.configuration);
 
     String output = run(classPath(backend.library), CompanionFaultsProgram.class);
@@ -81,8 +82,8 @@ class CompanionLibrariesTest {
     "SIMPLE, '', org.slf4j.simpleLogger.log.org.apache.ratis=info",
     "LOGBACK, <root, '<logger name=\"org.apache.ratis\" level=\"INFO\"/><root'"
   })
-  void aLevelThatTheApplicationGivesToRatisStays(LogBackend backend, String before, String after)
-      throws Exception {
+  void keepsTheRatisLogLevelThatTheApplicationConfigures(
+      LogBackend backend, String before, String after) throws Exception {
     Files.writeString(
         folder.resolve(backend.file), backend.configuration.replaceFirst(before, after));
 
@@ -91,7 +92,7 @@ class CompanionLibrariesTest {
   }
 
   @Test
-  void anotherRatisIsNamedWithTheOneThatIsNeeded() throws Exception {
+  void reportsAWrongRatisVersionAndTheRequiredVersion() throws Exception {
     var classPath = classPath("org.apache.ratis:ratis-server:3.2.1");
 
     assertThat(run(classPath, CompanionFaultsProgram.class))
@@ -103,7 +104,7 @@ class CompanionLibrariesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"OLDER", "OLD_GRPC_API"})
-  void anOldGrpcIsNamedWithTheOneThatIsNeeded(HostApplication host) throws Exception {
+  void reportsAnOutdatedGrpcAndTheRequiredVersion(HostApplication host) throws Exception {
     try (var classPaths = new ClassPaths()) {
       var classPath = classPaths.of(host, List.of("rondo-companion-server"), Resolution.MAVEN_LAST);
 
@@ -115,7 +116,7 @@ class CompanionLibrariesTest {
   }
 
   @Test
-  void aMixedNettyIsNamedAtTheStartAndNotAtTheFirstConnection() throws Exception {
+  void reportsMixedNettyVersionsAtStartup() throws Exception {
     try (var classPaths = new ClassPaths()) {
       var classPath =
           classPaths.of(
@@ -129,7 +130,7 @@ class CompanionLibrariesTest {
   }
 
   @Test
-  void aJarThatHasLostTheVersionsGetsAllThatAreNeeded() throws Exception {
+  void listsAllRequiredVersionsIfAFatJarHasNoVersionMetadata() throws Exception {
     var jars = classPath("org.apache.ratis:ratis-server:3.2.1");
     File all = FatJar.of(jars.subList(1, jars.size()), folder.resolve("application-1.0.jar"));
 

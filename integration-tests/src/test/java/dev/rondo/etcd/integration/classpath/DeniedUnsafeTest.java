@@ -30,7 +30,7 @@ class DeniedUnsafeTest {
   @AutoClose private static final CompanionCluster CLUSTER = CompanionCluster.builder().start();
 
   @Test
-  void eachBuildFailsWithBothRemedies() throws Exception {
+  void everyClientBuildFailsAndSuggestsTheJvmOptionOrAProtobufUpgrade() throws Exception {
     String output = run("deny", withProtobuf("3.25.9"), TwoClientsProgram.class);
 
     assertThat(output.lines().filter(line -> line.startsWith("INCOMPATIBLE_LIBRARY: ")))
@@ -54,7 +54,7 @@ class DeniedUnsafeTest {
   }
 
   @Test
-  void theShadedClientAdvisesWhatItsUsersCanChange() throws Exception {
+  void theShadedClientSuggestsTheJvmOptionOrTheUnshadedClient() throws Exception {
     try (ClassPaths classPaths = new ClassPaths()) {
       List<File> jars =
           classPaths.of(
@@ -67,7 +67,7 @@ class DeniedUnsafeTest {
   }
 
   @Test
-  void anOldNettyIsNamedToo() throws Exception {
+  void alsoSuggestsANettyUpgradeIfNettyIsOld() throws Exception {
     try (ClassPaths classPaths = new ClassPaths()) {
       List<File> jars =
           classPaths.of(HostApplication.OLDEST, List.of("rondo-client"), Resolution.MAVEN_LAST);
@@ -78,7 +78,7 @@ class DeniedUnsafeTest {
   }
 
   @Test
-  void theCompanionNamesTheOptionEvenWithTheNewestProtobuf() throws Exception {
+  void theCompanionAsksForTheJvmOptionEvenWithTheNewestProtobuf() throws Exception {
     try (ClassPaths classPaths = new ClassPaths()) {
       List<File> jars =
           classPaths.of(

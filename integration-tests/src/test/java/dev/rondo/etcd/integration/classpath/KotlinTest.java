@@ -55,13 +55,13 @@ class KotlinTest {
 
   @Test
   @CiOnly
-  void theCodeOfThePageCompiles() {
+  void theDocumentedKotlinCodeCompiles() {
     assertThat(folder.resolve("ShopKt.class")).as("the compiled code of %s", PAGE).exists();
   }
 
   @Test
   @FullRun.Programs
-  void aCancelledCoroutineLeavesALockBehindUnlessItUsesTheFormOfThePage() throws Exception {
+  void aCancelledCoroutineLeaksALockUnlessItUsesAwaitAndUse() throws Exception {
     assertThat(run("CancellationsKt"))
         .containsSubsequence(
             "await().use: 1 holders",
@@ -74,7 +74,7 @@ class KotlinTest {
 
   @Test
   @FullRun.Programs
-  void theProgramOfThePageRuns() throws Exception {
+  void theDocumentedKotlinProgramRuns() throws Exception {
     assertThat(run("ShopKt"))
         .containsSubsequence(
             "shop/state has 4 bytes",

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LibrariesBomTest {
   @ParameterizedTest
   @ValueSource(strings = {"grpc", "netty", "protobuf", "failsafe", "guava", "pcollections"})
-  void theVersionIsThatOfTheParent(String library) throws IOException {
+  void libraryVersionsMatchTheParentPom(String library) throws IOException {
     String parent = version(library, Files.readString(Path.of("../packaging/parent/pom.xml")));
 
     assertThat(version(library, Files.readString(Path.of("../packaging/libraries-bom/pom.xml"))))
@@ -26,7 +26,7 @@ class LibrariesBomTest {
 
   @Test
   @FullRun.Programs
-  void anApplicationWithoutOtherLibrariesGetsTheSameVersionsAsWithoutIt() throws Exception {
+  void theBomChangesNoVersionsInAnApplicationWithoutOtherLibraries() throws Exception {
     MavenProject project = MavenProject.of(List.of());
 
     List<String> without = names(project.withoutBom());

@@ -41,7 +41,7 @@ class OldLibrariesTest {
 
   @ParameterizedTest
   @ValueSource(classes = {LookupProgram.class, PutProgram.class})
-  void allLibrariesThatAreTooOldAreNamedAtOnce(Class<?> program) throws Exception {
+  void reportsAllOutdatedLibrariesInOneError(Class<?> program) throws Exception {
     String output = run(OLD.withoutBom().classPath(), program);
 
     assertThat(output)
@@ -63,7 +63,7 @@ class OldLibrariesTest {
   }
 
   @Test
-  void modulesOfDifferentVersionsAreNamed() throws Exception {
+  void reportsGrpcModulesWithMismatchedVersions() throws Exception {
     MavenProject project = MavenProject.of(List.of("io.grpc:grpc-core:1.68.1"));
 
     assertThat(run(project.overRondo().classPath(), PutProgram.class))
@@ -72,7 +72,7 @@ class OldLibrariesTest {
   }
 
   @Test
-  void aVersionInThePomBeatsTheBomAndIsTheOnlyOneNamed() throws Exception {
+  void reportsOnlyTheOutdatedLibraryWhosePomVersionOverridesTheBom() throws Exception {
     MavenProject project = MavenProject.of(List.of("com.google.protobuf:protobuf-java:3.19.6"));
 
     String output = run(project.overRondo().classPath(), PutProgram.class);
@@ -84,7 +84,7 @@ class OldLibrariesTest {
   }
 
   @Test
-  void aJarThatHasLostTheVersionsIsNamedWithTheLibraryThatFails() throws Exception {
+  void reportsTheFailingLibraryInAFatJarWithoutVersionMetadata() throws Exception {
     MavenProject project = MavenProject.of(List.of("com.google.protobuf:protobuf-java:3.19.6"));
     File all = FatJar.of(project.overRondo().classPath(), folder.resolve("grpc-server-1.0.jar"));
 
@@ -96,7 +96,7 @@ class OldLibrariesTest {
   }
 
   @Test
-  void aJarThatHasLostTheVersionsOfGoodLibrariesWorks() throws Exception {
+  void aFatJarWithoutVersionMetadataWorksIfItsLibrariesAreCompatible() throws Exception {
     List<File> jars = MavenProject.of(List.of()).overRondo().classPath();
     File all = FatJar.of(jars, folder.resolve("grpc-core-1.0.jar"));
 

@@ -43,7 +43,7 @@ class SpringBootPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
-  void theApplicationPutsAKeyAndFollowsIt(String boot) throws Exception {
+  void theSampleApplicationPutsAKeyAndSeesItsUpdates(String boot) throws Exception {
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       SpringBootProject project = build(PAGE, boot, "", cluster.endpoints().get(0), "Shop");
@@ -68,7 +68,7 @@ class SpringBootPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
-  void itsTestPasses(String boot) throws Exception {
+  void theSampleApplicationsTestPasses(String boot) throws Exception {
     SpringBootProject project =
         build(
             PAGE,
@@ -95,7 +95,7 @@ class SpringBootPageTest {
 
   /** The tests of the starter have the oldest Spring Cloud. */
   @Test
-  void withTheNewestSpringCloudItCallsItselfAndLeavesWhenItIsTerminated() throws Exception {
+  void theSampleDiscoversItselfAndDeregistersOnShutdownWithTheNewestSpringCloud() throws Exception {
     var page = new ManualPage(PAGE.file().resolveSibling("spring-cloud.md"));
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
@@ -133,7 +133,7 @@ class SpringBootPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
-  void aRestartByDevtoolsDoesNotDrainButTheEndDoes(String boot) throws Exception {
+  void drainsOnShutdownButNotOnADevtoolsRestart(String boot) throws Exception {
     var page = new ManualPage(PAGE.file().resolveSibling("spring-cloud.md"));
     String dependencies =
         SpringBootProject.withCloudOf(boot, page.block("xml", "loadbalancer")) + DEVTOOLS;

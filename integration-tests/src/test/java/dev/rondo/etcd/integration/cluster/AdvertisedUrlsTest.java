@@ -51,7 +51,7 @@ class AdvertisedUrlsTest {
   }
 
   @Test
-  void urlsThatWereOnlyUnreachableConfirmARestore(@TempDir Path directory) {
+  void acceptsARestoredClusterAtUrlsThatWerePreviouslyUnreachable(@TempDir Path directory) {
     cluster.etcdctl("put", "key", "restored");
     Path backup = cluster.backUp(directory.resolve("backup.db"));
     List<EtcdMember> unreachable = cluster.members().subList(0, 2);
@@ -68,7 +68,7 @@ class AdvertisedUrlsTest {
   }
 
   @Test
-  void urlsThatChangeOneByOneConfirmARestore() {
+  void acceptsARestoredClusterWhoseUrlsSwitchOverOneByOne() {
     try (EtcdCluster restored = backend.cluster().members(3).start();
         Etcd client = connect(cluster.member(2).endpoint())) {
       restored.etcdctl("put", "key", "restored");
@@ -85,7 +85,7 @@ class AdvertisedUrlsTest {
   }
 
   @Test
-  void anIdThatWasSeenAsForeignIsNotConfirmedByAUrlThatWasUnreachable() {
+  void stillRejectsAForeignClusterIdWhenAPreviouslyUnreachableUrlReportsIt() {
     try (EtcdCluster foreign = backend.cluster().members(3).start()) {
       redirect(cluster.member(0).proxy(), foreign.member(0));
       cluster.member(1).proxy().refuse();
@@ -103,7 +103,7 @@ class AdvertisedUrlsTest {
   }
 
   @Test
-  void urlsThatWereTakenOverDoNotConfirmATakeoverOfTheConfiguredEndpoint() {
+  void rejectsAForeignClusterThatTakesOverTheAdvertisedUrlsAndThenTheEndpoint() {
     URI first = URI.create(cluster.member(0).directEndpoint());
     try (EtcdCluster foreign = backend.cluster().members(3).start();
         TcpProxy tunnel = TcpProxy.to(first.getHost(), first.getPort());

@@ -62,7 +62,7 @@ class AuthAdministrationTest {
   }
 
   @Test
-  void usersComeAndGo() {
+  void addsListsAndDeletesUsers() {
     auth.addUser(ALICE, "one");
     auth.addUserWithoutPassword("machine");
     assertThat(auth.users()).containsExactlyInAnyOrder(ALICE, "machine");
@@ -131,7 +131,7 @@ class AuthAdministrationTest {
   }
 
   @Test
-  void rangesOfOtherClientsAreReadAsWhatTheyPermit() {
+  void decodesOpenEndedPermissionRangesGrantedByEtcdctl() {
     auth.addRole("r");
     cluster.etcdctl("role", "grant-permission", "r", "read", "", "--prefix");
     cluster.etcdctl("role", "grant-permission", "r", "write", "k", "--from-key");
@@ -144,7 +144,7 @@ class AuthAdministrationTest {
   }
 
   @Test
-  void authIsEnabledOnceThereIsARootAndDisabledAgain() {
+  void authCanBeEnabledOnceARootUserExistsAndDisabledAgain() {
     assertThat(code(auth::enable)).isEqualTo(Code.ROOT_USER_NOT_EXIST);
     auth.addUser(ROOT, "secret");
     assertThat(code(auth::enable)).isEqualTo(Code.ROOT_ROLE_NOT_EXIST);
@@ -166,7 +166,7 @@ class AuthAdministrationTest {
   }
 
   @Test
-  void rootStaysWhileAuthIsOn() {
+  void theRootUserAndRoleCannotBeRemovedWhileAuthIsEnabled() {
     enable();
 
     assertThat(code(() -> auth.deleteUser(ROOT))).isEqualTo(Code.INVALID_AUTH_MANAGEMENT);
@@ -176,7 +176,7 @@ class AuthAdministrationTest {
   }
 
   @Test
-  void theStatusTellsWhetherAuthIsOn() {
+  void statusReportsWhetherAuthIsEnabled() {
     if (!backend.version().isAtLeast(3, 5)) {
       assertThat(code(auth::status)).isEqualTo(Code.UNIMPLEMENTED);
       return;
@@ -199,7 +199,7 @@ class AuthAdministrationTest {
   }
 
   @Test
-  void onlyRootAdministersAndUsersSeeThemselves() {
+  void nonRootUsersCanOnlyReadTheirOwnUserAndRoles() {
     enable();
     auth.addUser(ALICE, "one");
     auth.addRole("reader");

@@ -67,7 +67,7 @@ class AuthTest {
   @Smoke
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void usersDoWhatTheyMayAndNothingElse(EtcdBackend backend) {
+  void usersCanAccessOnlyPermittedKeys(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {
@@ -120,7 +120,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void aWrongPasswordOrAnUnknownUserFailsEveryCallWithoutAStorm(EtcdBackend backend) {
+  void aWrongPasswordOrAnUnknownUserFailsEveryCallWithoutALoginStorm(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     try (var guarded = Guarded.start(backend);
         Etcd wrong = guarded.client().user(ALICE, "guess").grpc(logins.tuning()).build();
@@ -138,7 +138,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void aLoginThatCannotSucceedIsNamedWithoutWaiting(EtcdBackend backend) {
+  void unusableCredentialsFailCallsWithTheMatchingErrorCode(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd nobody = guarded.client().build();
@@ -177,7 +177,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void credentialsAreNoTroubleWhileAuthIsOff(EtcdBackend backend) {
+  void aClientWithCredentialsKeepsWorkingAsAuthIsEnabledAndDisabled(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     var events = new CopyOnWriteArrayList<ConnectionEvent>();
     try (var cluster = Guarded.unguarded(backend.cluster());
@@ -209,7 +209,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void aTokenIsInvalidAfterAChangeOfThePasswordOrTheEndOfTheUser(EtcdBackend backend) {
+  void callsFailAfterThePasswordIsChangedOrTheUserIsDeleted(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {
@@ -227,8 +227,8 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void callsWatchesAndLeasesSurviveARotationInEitherOrder(EtcdBackend backend, @TempDir Path folder)
-      throws IOException {
+  void callsWatchesAndLeasesSurviveCredentialRotationServerFirstOrFileFirst(
+      EtcdBackend backend, @TempDir Path folder) throws IOException {
     Path user = Files.writeString(folder.resolve("user"), ALICE + "\n");
     Path password = Files.writeString(folder.resolve("password"), ALICE_PASSWORD + "\n");
     var logins = new Guarded.Logins();
@@ -271,7 +271,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void callsGoOnWhileUsersAndRolesAreChanged(EtcdBackend backend) {
+  void callsSucceedWhileUsersAndRolesAreChanged(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend.cluster().members(3));
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {
@@ -329,7 +329,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void defragmentingIsForRoot(EtcdBackend backend) {
+  void defragmentationRequiresRoot(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {
@@ -344,7 +344,7 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#real")
-  void snapshotsAreForRoot(EtcdBackend backend, @TempDir Path folder) {
+  void snapshotsRequireRoot(EtcdBackend backend, @TempDir Path folder) {
     try (var guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {

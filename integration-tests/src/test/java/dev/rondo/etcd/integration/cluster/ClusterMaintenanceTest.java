@@ -74,7 +74,7 @@ class ClusterMaintenanceTest {
   }
 
   @Test
-  void everyMemberTellsItsOwnStatus() {
+  void everyMemberReportsItsOwnStatus() {
     start(3);
 
     List<MemberStatus> statuses =
@@ -121,7 +121,7 @@ class ClusterMaintenanceTest {
   }
 
   @Test
-  void refusesTheHashOfARevisionThatIsNotThere() {
+  void hashKvFailsForACompactedOrFutureRevision() {
     start(1);
     Endpoint endpoint = Endpoint.parse(etcd.endpoints().get(0));
     put("a", 10);
@@ -143,7 +143,7 @@ class ClusterMaintenanceTest {
   }
 
   @Test
-  void theLeadershipMovesToTheMemberNamed() {
+  void moveLeaderTransfersLeadershipToTheGivenMember() {
     start(3);
     MemberId target = MemberId.of(etcd.followers().get(0).id());
 
@@ -257,7 +257,7 @@ class ClusterMaintenanceTest {
   }
 
   @Test
-  void aMemberWithoutALeaderLooksAfterItself() {
+  void aMemberWithoutALeaderServesStatusHashAndDefragmentButNotMoveLeader() {
     start(3);
     put("a", 10);
     etcd.followers().forEach(EtcdMember::kill);

@@ -114,7 +114,7 @@ class ClusterTest {
   }
 
   @Test
-  void aMemberIsAddedMovedAndRemoved() {
+  void addsUpdatesAndRemovesAMember() {
     MemberAdded added = cluster.add(NOBODY);
     MemberId id = added.member().id();
 
@@ -136,7 +136,7 @@ class ClusterTest {
   }
 
   @Test
-  void refusalsOfTheServerHaveTheirCodes() {
+  void rejectedMembershipChangesHaveSpecificErrorCodes() {
     URI taken = URI.create(etcd.member(0).peerUrl());
     MemberId learner = cluster.addLearner(NOBODY).member().id();
 
@@ -160,7 +160,7 @@ class ClusterTest {
   }
 
   @Test
-  void noChangeIsDroppedThatFollowsAnotherAtOnce() {
+  void backToBackMembershipChangesAreNotDropped() {
     for (int i = 0; i < Lengths.of(100, 3000); i++) {
       assertThat(codeOf(() -> cluster.update(UNKNOWN, NOBODY))).isEqualTo(Code.MEMBER_NOT_FOUND);
     }

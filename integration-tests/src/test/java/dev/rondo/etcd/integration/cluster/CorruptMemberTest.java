@@ -123,7 +123,7 @@ class CorruptMemberTest {
   }
 
   @Test
-  void aCorruptLeaderHandsOverTheLeadershipUnderEachPolicy() {
+  void moveLeaderWorksOnACorruptLeaderWithEveryPickPolicy() {
     try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
       for (PickPolicy policy : PickPolicy.values()) {
         MemberId corrupt = MemberId.of(cluster.awaitLeader().id());

@@ -57,7 +57,7 @@ class DefragmentTest {
 
   /** The other client cannot distinguish a defragmentation from a slow disk. */
   @Test
-  void anotherClientLeavesADefragmentingMemberAndReturns() {
+  void anotherClientsWatchReceivesAllChangesWhileMembersAreDefragmented() {
     rig.start();
     Etcd client = rig.connect();
     Etcd other = rig.connect();

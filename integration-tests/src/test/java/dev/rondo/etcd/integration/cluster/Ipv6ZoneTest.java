@@ -38,7 +38,7 @@ class Ipv6ZoneTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%", "%25"})
-  void anEndpointNamesItsInterfaceOrItsIndex(String separator) {
+  void anEndpointZoneMayBeAnInterfaceNameOrIndex(String separator) {
     Endpoint member = Endpoint.parse(etcd.cluster().member(0).endpoint());
     try (TcpProxy overIpv6 = TcpProxy.between("::1", member.host(), member.port())) {
       for (String zone : List.of(loopback.getName(), Integer.toString(loopback.getIndex()))) {
@@ -52,7 +52,7 @@ class Ipv6ZoneTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%", "%25"})
-  void aPeerUrlIsStoredAsEtcdWritesIt(String separator) {
+  void aPeerUrlIsStoredWithAPercentEncodedZoneSeparator(String separator) {
     String rest = loopback.getName() + "]:" + peerPort();
     ClusterClient cluster = etcd.client().cluster();
 
@@ -63,7 +63,7 @@ class Ipv6ZoneTest {
   }
 
   @Test
-  void aPeerUrlThatIsNoJavaUriIsListedAndCanBeGivenBack() {
+  void aPeerUrlThatIsNotAValidJavaUriSurvivesListingAndAdding() {
     String url = "http://[::1%25br-0]:" + peerPort();
     EtcdMember member = etcd.cluster().member(0);
     ClusterClient cluster = etcd.client().cluster();

@@ -62,7 +62,7 @@ class JoiningTest {
   @TempDir private Path folder;
 
   @Test
-  void aNewMemberJoinsByTheLeadersSnapshot() throws Exception {
+  void aNewMemberCatchesUpFromTheLeadersSnapshot() throws Exception {
     try (var cluster = three()) {
       fill(cluster, 0, KEYS);
 
@@ -75,7 +75,7 @@ class JoiningTest {
   }
 
   @Test
-  void aMemberThatWasAwayPastTheTailOfTheLogCatchesUp() throws Exception {
+  void aRestartedMemberCatchesUpFromASnapshotIfTheLogWasTruncated() throws Exception {
     try (var cluster = three()) {
       fill(cluster, 0, KEYS / 5);
       var away = follower(cluster);

@@ -156,7 +156,7 @@ class JwtTest {
 
   @ParameterizedTest
   @MethodSource(PROCESSES)
-  void tokensThatAChangeOfRolesMadeOldAreRenewed(EtcdBackend backend) {
+  void renewsATokenThatARoleChangeHasInvalidated(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     try (var guarded = Guarded.start(cluster(backend, Duration.ofMinutes(5)).members(3));
         Etcd root = guarded.root();

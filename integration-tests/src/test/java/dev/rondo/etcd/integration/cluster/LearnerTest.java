@@ -37,7 +37,7 @@ class LearnerTest {
   @Parameter @AutoClose FaultRig rig;
 
   @Test
-  void aLearnerAloneServesLocalReadsAndRefusesTheRestByName() {
+  void aLearnerAsTheOnlyEndpointServesSerializableReadsAndRejectsOtherCalls() {
     rig.start(rig.members().members(1));
     EtcdMember learner = rig.addLearner(rig.connect());
     Etcd alone = rig.connect(learner);
@@ -54,7 +54,7 @@ class LearnerTest {
 
   @Test
   @Measured
-  void aLearnerAmongVotersIsAskedNothingThatItRefusesUntilItHasAVote() {
+  void aLearnerGetsNoUnsupportedCallsUntilItIsPromoted() {
     rig.start();
     EtcdMember learner = rig.addLearner(rig.connect());
     rig.reset(); // closes the first client

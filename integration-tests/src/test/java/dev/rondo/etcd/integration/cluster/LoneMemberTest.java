@@ -84,7 +84,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void callsAfterTheCloseFailAsClosedThoseOfNewClientsToo() {
+  void callsOnAClosedConnectionFailAsClosedEvenFromANewKvClient() {
     client.close();
 
     List<EtcdException> failures =
@@ -121,7 +121,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void writesToAStoppedMemberFailAndTheReadsThatFollowSeeNone() {
+  void writesToAStoppedMemberFailAndAreNotApplied() {
     stop();
 
     List<EtcdException> failures =
@@ -145,7 +145,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void aBlockedReadIsCancelledAndTheClientWorksOn() throws InterruptedException {
+  void theClientKeepsWorkingAfterABlockedReadIsCancelled() throws InterruptedException {
     etcd.kv().put(key, "1");
     member.pause();
     CompletableFuture<?> read = client.kv().async().get(key);
@@ -166,7 +166,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void aClientIsClosedCleanlyAfterCallsThatFailedAndUnderOneThatWaits() {
+  void closesCleanlyAfterFailedCallsAndWithACallPending() {
     stop();
     failure(() -> within(BRIEF).get(key));
     failure(() -> within(BRIEF).put(key, "1"));

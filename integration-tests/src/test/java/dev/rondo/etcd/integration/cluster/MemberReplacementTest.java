@@ -256,7 +256,7 @@ class MemberReplacementTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Measured
-  void aReplacementThatWasKilledAnywhereIsFinishedByTheNextCall(int seed) {
+  void aReplacementInterruptedAtAnyStepIsFinishedByTheNextCall(int seed) {
     try (EtcdCluster cluster = backend.cluster().members(3).flag(LAX).start();
         Etcd application = connect(cluster);
         BackgroundLoad load = BackgroundLoad.start(application.kv(), "application/", 0, 1)) {

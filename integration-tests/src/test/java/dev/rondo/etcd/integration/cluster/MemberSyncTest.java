@@ -74,7 +74,7 @@ class MemberSyncTest {
   }
 
   @Test
-  void allMembersAreFoundFromOneAndFollowedAsTheyComeAndGo() {
+  void discoversAllMembersFromOneSeedAndTracksAdditionsAndRemovals() {
     try (EtcdCluster etcd = backend.cluster().members(3).start();
         Connection connection =
             following(Optional::of).endpoints(etcd.member(0).endpoint()).build()) {
@@ -102,7 +102,7 @@ class MemberSyncTest {
   }
 
   @Test
-  void learnersAndMembersThatWereNotStartedAreLeftOutUntilTheyVote() {
+  void skipsLearnersAndUnstartedMembersUntilTheyArePromoted() {
     try (EtcdCluster etcd = backend.cluster().members(3).start();
         Connection connection =
             following(Optional::of).endpoints(etcd.member(0).endpoint()).build()) {
@@ -137,7 +137,7 @@ class MemberSyncTest {
   }
 
   @Test
-  void whereAdvertisedUrlsCannotBeReachedTheSeedsAreKept() {
+  void keepsTheSeedEndpointsIfAdvertisedUrlsAreUnreachable() {
     try (EtcdCluster etcd = backend.cluster().members(3).proxied().start()) {
       etcd.members().forEach(member -> member.proxy().refuse());
       try (Connection connection = following(Optional::of).endpoints(direct(etcd)).build()) {
@@ -159,7 +159,7 @@ class MemberSyncTest {
   }
 
   @Test
-  void whereAdvertisedUrlsCannotBeReachedAMappingLeadsToThoseThatCan() {
+  void aMappingTranslatesUnreachableAdvertisedUrls() {
     try (EtcdCluster etcd = backend.cluster().members(3).proxied().start()) {
       etcd.members().forEach(member -> member.proxy().refuse());
       Map<String, String> translation =
@@ -177,7 +177,7 @@ class MemberSyncTest {
   }
 
   @Test
-  void whenNoMemberCanBeReachedUnderItsAdvertisedUrlAnyMoreTheSeedsTakeOver() {
+  void fallsBackToTheSeedsWhenAllAdvertisedUrlsBecomeUnreachable() {
     try (EtcdCluster etcd = backend.cluster().members(3).proxied().start();
         Connection connection =
             following(Optional::of).endpoints(etcd.member(0).directEndpoint()).build()) {

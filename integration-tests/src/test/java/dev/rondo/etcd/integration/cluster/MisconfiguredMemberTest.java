@@ -51,7 +51,7 @@ class MisconfiguredMemberTest {
 
   @ParameterizedTest(name = "{0} members")
   @ValueSource(ints = {1, 3})
-  void asAVoterItCostsTheQuorumAndCannotBeRemoved(int members) {
+  void aMisconfiguredVoterBreaksTheQuorumAndCannotBeRemoved(int members) {
     try (EtcdCluster cluster = withoutSpareMembers(members);
         Etcd etcd = connect(cluster)) {
       MemberId added = etcd.cluster().add(WRONG).member().id();
@@ -67,7 +67,7 @@ class MisconfiguredMemberTest {
 
   @ParameterizedTest(name = "{0} members")
   @ValueSource(ints = {1, 3})
-  void asALearnerItChangesNothingAndCanBeRemoved(int members) {
+  void aMisconfiguredLearnerKeepsTheQuorumIntactAndCanBeRemoved(int members) {
     try (EtcdCluster cluster = withoutSpareMembers(members);
         Etcd etcd = connect(cluster)) {
       MemberId added = etcd.cluster().addLearner(WRONG).member().id();

@@ -83,7 +83,7 @@ class NewClusterIdTest {
   }
 
   @Test
-  void allEndpointsTogetherAreFollowed() {
+  void acceptsANewClusterIdThatAllEndpointsReport() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd client = client(cluster).build()) {
       KeyCache cache = follow(client);
@@ -95,7 +95,7 @@ class NewClusterIdTest {
   }
 
   @Test
-  void noneIsFollowedWhileOneIsMissing() {
+  void rejectsANewClusterIdWhileOneEndpointIsUnreachable() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Etcd client = client(cluster).build()) {
       KeyCache cache = follow(client);
@@ -128,7 +128,7 @@ class NewClusterIdTest {
 
   @Test
   @FullRun.Scenarios
-  void aClientThatStartedWithoutAQuorumFollowsTheRestore() {
+  void aClientThatStartedWithoutAQuorumAcceptsTheRestoredCluster() {
     try (EtcdCluster cluster = backend.cluster().members(3).start()) {
       cluster.etcdctl("put", "key", "old");
       Path backup = cluster.backUp(folder.resolve("backup.db"));
@@ -145,7 +145,7 @@ class NewClusterIdTest {
 
   @Test
   @FullRun.Scenarios
-  void aMajorityIsFollowedWhereThatIsAllowed() {
+  void allowNewClusterAcceptsANewIdFromAMajorityOfEndpoints() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Etcd client = client(cluster).allowNewCluster(true).build()) {
       Path backup = backup(cluster, client);
@@ -159,7 +159,7 @@ class NewClusterIdTest {
 
   @Test
   @FullRun.Scenarios
-  void theAddressOfAReplacedMemberHasNoSay() {
+  void theEndpointOfAReplacedMemberDoesNotBlockANewClusterId() {
     MemberSync sync = MemberSync.builder().interval(Duration.ofSeconds(1)).build();
     try (EtcdCluster cluster =
             backend.cluster().members(3).flag("--strict-reconfig-check=false").start();
@@ -211,7 +211,7 @@ class NewClusterIdTest {
   }
 
   @Test
-  void aSingleEndpointIsFollowedOnlyWhereThatIsAllowed() {
+  void acceptsANewIdFromASingleEndpointOnlyWithAllowNewCluster() {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd careful = Etcd.builder().endpoints(cluster.endpoints()).build();
         Etcd client = client(cluster).allowNewCluster(true).build()) {

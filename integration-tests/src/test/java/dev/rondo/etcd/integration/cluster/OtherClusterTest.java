@@ -145,7 +145,7 @@ class OtherClusterTest {
 
   @ParameterizedTest(name = "allowNewCluster({0})")
   @ValueSource(booleans = {false, true})
-  void oneEndpointOfThreeStaysRefusedWhileTheOthersAreDown(boolean allowsNewCluster) {
+  void aForeignEndpointStaysRejectedWhileTheOtherTwoAreDown(boolean allowsNewCluster) {
     try (TcpProxy first = proxyTo(other.member(0));
         TcpProxy foreign = proxyTo(member);
         TcpProxy third = proxyTo(other.member(1));
@@ -215,7 +215,7 @@ class OtherClusterTest {
   }
 
   @Test
-  void theClusterWithTheMostMembersIsUsedInEveryStart() {
+  void alwaysChoosesTheClusterWithTheMostEndpointsAtStartup() {
     for (int start = 0; start < 25; start++) {
       try (Etcd client = connect(member, odd, other.member(1))) {
         assertThat(client.kv().put("key", "value").header().clusterId()).isEqualTo(clusterId(odd));
@@ -231,7 +231,7 @@ class OtherClusterTest {
   }
 
   @Test
-  void noneOfTwoEqualClustersIsUsedUntilTheListIsCorrected() {
+  void usesNeitherOfTwoTiedClustersUntilTheEndpointsAreCorrected() {
     try (Etcd client = connect(member, odd)) {
       var hasty = client.kv().with(call -> call.waitForReady(false));
       assertThatThrownBy(() -> hasty.put("key", "value"))
@@ -244,7 +244,7 @@ class OtherClusterTest {
   }
 
   @Test
-  void aListWithNothingOfTheOldOneMayBeAnotherCluster() {
+  void replacingAllEndpointsMaySwitchToAnotherCluster() {
     try (Etcd client = connect(member)) {
       client.awaitReady(PATIENCE);
       assertThat(served(client)).containsExactly(clusterId(member));
@@ -261,7 +261,7 @@ class OtherClusterTest {
   }
 
   @Test
-  void aChannelThatReplacesAnotherKeepsItsCluster() {
+  void keepsTheClusterIdWhenTheGrpcChannelIsReplaced() {
     AtomicBoolean isBreaking = new AtomicBoolean();
     LocalSocketPicker breaking =
         new LocalSocketPicker() {

@@ -40,28 +40,28 @@ class QuorumTest {
 
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void everyUserSeesAFrozenMajority(EtcdBackend backend) {
+  void checkQuorumDetectsAFrozenMajorityForEveryUser(EtcdBackend backend) {
     checkAsEveryUser(backend, FROZEN);
   }
 
   @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void everyUserSeesAnIsolatedMajority(EtcdBackend backend) {
+  void checkQuorumDetectsAnIsolatedMajorityForEveryUser(EtcdBackend backend) {
     checkAsEveryUser(backend, ISOLATED);
   }
 
   @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void everyUserSeesAKilledMajority(EtcdBackend backend) {
+  void checkQuorumDetectsAKilledMajorityForEveryUser(EtcdBackend backend) {
     checkAsEveryUser(backend, KILLED);
   }
 
   @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void aUserWithACertificateSeesAFrozenMajority(EtcdBackend backend) {
+  void checkQuorumDetectsAFrozenMajorityWithCertificateAuthentication(EtcdBackend backend) {
     try (Certificates certificates = Certificates.create();
         EtcdCluster cluster =
             Guarded.unguarded(backend.cluster().members(3).tls(certificates).clientAuth());
@@ -79,7 +79,7 @@ class QuorumTest {
   @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void aFrozenOrIsolatedFollowerIsNoOutage(EtcdBackend backend) {
+  void checkQuorumSucceedsWithOneFrozenOrIsolatedFollower(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3).partitionable());
         Etcd alice = guarded.alice()) {
       EtcdMember follower = guarded.cluster.followers().get(0);
@@ -95,7 +95,7 @@ class QuorumTest {
 
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void aRefusedLoginOrTokenIsTheFailure(EtcdBackend backend) {
+  void checkQuorumReportsAuthenticationFailures(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
         Etcd anonymous = guarded.client().build();
         Etcd wrongPassword = guarded.client().user(Guarded.ALICE, "wrong").build();
@@ -108,7 +108,7 @@ class QuorumTest {
 
   @ParameterizedTest
   @MethodSource(ETCDS)
-  void observersSeeADeniedReadAsAFailedAttemptButNotACheck(EtcdBackend backend) {
+  void observersSeeAFailedAttemptForADeniedGetButNotForCheckQuorum(EtcdBackend backend) {
     List<Optional<Code>> attempts = new CopyOnWriteArrayList<>();
     CallObservation recorder =
         new CallObservation() {

@@ -97,7 +97,7 @@ class RestoreTest {
   }
 
   @Test
-  void aWatchThatResyncsHearsTheKeysAsTheyAre() {
+  void aResyncingWatchReceivesTheRestoredKeysAndLaterChanges() {
     Path backup = backup();
     Watch watch = client.kv().watch(RANGE, options -> options.resyncWhenCompacted(), heard);
     Revision last = changeAll();
@@ -122,7 +122,7 @@ class RestoreTest {
   }
 
   @Test
-  void aWatchWithoutResyncEndsWithTheReason() {
+  void aWatchWithoutResyncEndsWithStoreReplaced() {
     Path backup = backup();
     client.kv().watch(RANGE, options -> {}, heard);
     changeAll();
@@ -135,7 +135,7 @@ class RestoreTest {
   }
 
   @Test
-  void aCacheHoldsWhatIsThere() {
+  void aCacheMatchesTheRestoredKeys() {
     Path backup = backup();
     KeyCache cache = client.kv().cache(RANGE);
     cache.awaitRevision(changeAll());
@@ -168,7 +168,7 @@ class RestoreTest {
   }
 
   @Test
-  void aQuietCacheFollowsARestoreWithLaterWrites() {
+  void aDisconnectedCacheCatchesUpWithARestoreAndLaterWrites() {
     cluster.members().forEach(EtcdMember::restart); // so that the cluster has had several elections
     cluster.awaitHealthy(PATIENCE);
     Path backup = backup();
@@ -186,7 +186,7 @@ class RestoreTest {
   }
 
   @Test
-  void busyWatchesAndCachesAreRightInTheEnd() {
+  void aCacheConvergesAfterARestoreDuringWrites() {
     Path backup = backup();
     KeyCache cache = client.kv().cache(RANGE);
     client.kv().watch(RANGE, options -> options.resyncWhenCompacted(), heard);

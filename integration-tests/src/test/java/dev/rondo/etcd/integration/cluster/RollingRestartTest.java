@@ -45,7 +45,8 @@ class RollingRestartTest {
    */
   @ParameterizedTest
   @CsvSource({"STOPPED, ROUND_ROBIN", "KILLED, LEADER_FIRST"})
-  void noReadFailsAndOnlyWritesOnACutConnectionEndAsUnknown(Fault fault, PickPolicy policy) {
+  void noReadFailsAndOnlyWritesOnABrokenConnectionHaveAnUnknownOutcome(
+      Fault fault, PickPolicy policy) {
     EtcdCluster cluster = rig.start();
     BackgroundLoad load = rig.load(rig.connect(policy).kv(), CALLERS);
     load.awaitProgress();

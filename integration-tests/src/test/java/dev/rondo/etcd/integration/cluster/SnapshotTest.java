@@ -40,7 +40,7 @@ class SnapshotTest {
   @TempDir Path folder;
 
   @Test
-  void aSnapshotIsOneThatEtcdReads() {
+  void savesASnapshotThatEtcdCanReadAndReportsProgress() {
     try (EtcdCluster etcd = backend.cluster().start();
         Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
       for (int i = 0; i < 20; i++) {
@@ -73,7 +73,7 @@ class SnapshotTest {
   }
 
   @Test
-  void theRevisionIsTheOneThatARestoredClusterBeginsWith() {
+  void theSnapshotRevisionMatchesTheRevisionOfTheRestoredCluster() {
     try (EtcdCluster etcd = backend.cluster().start();
         Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
       KvClient kv = client.kv();
@@ -112,7 +112,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aSnapshotLacksWhatItsMemberHasNotApplied() {
+  void aSnapshotOfALaggingMemberLacksUnappliedWrites() {
     assumeTrue(backend.isPartitionable(), "needs an etcd outside a container");
     try (EtcdCluster etcd = backend.cluster().members(3).partitionable().start();
         Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {

@@ -44,7 +44,7 @@ class CompatibilityTest {
   }
 
   @Test
-  void programsMissNothing() throws IOException {
+  void thePublicApiHasNoUnintendedBreakingChanges() throws IOException {
     Set<String> intended = intended();
 
     Set<String> found = new TreeSet<>();
@@ -72,14 +72,14 @@ class CompatibilityTest {
   }
 
   @Test
-  void noModuleHasLeftTheBom() throws IOException {
+  void everyReleasedModuleIsStillInTheBom() throws IOException {
     for (ReleasedVersion released : ReleasedVersion.all()) {
       assertThat(PublicClasses.modules(TODAY)).containsAll(PublicClasses.modules(released.root()));
     }
   }
 
   @Test
-  void eachIncompatibilityIsNamed() throws IOException {
+  void reportsEachKindOfIncompatibleChange() throws IOException {
     Path before =
         compile(
             "before",
@@ -129,7 +129,7 @@ class CompatibilityTest {
   }
 
   @Test
-  void typesMayGrow() throws IOException {
+  void compatibleAdditionsAreNotReported() throws IOException {
     Path before =
         compile(
             "before",
@@ -159,7 +159,7 @@ class CompatibilityTest {
   }
 
   @Test
-  void whatNoProgramCanUseMayChange() throws IOException {
+  void changesToPackagePrivateMembersAreNotReported() throws IOException {
     Path before = compile("before", "int field; Api(int count) {} void method() {} class Inner {}");
     Path after = compile("after", "Api(long count) {}");
 

@@ -51,7 +51,7 @@ class FlagsAndRoutesTest {
   }
 
   @Test
-  void theProgramHasAllFlags() throws Exception {
+  void theCompanionStillHasAllReleasedFlags() throws Exception {
     try (CompanionBuild today = new CompanionBuild(Path.of(".."))) {
       Set<String> flags = today.flags();
 

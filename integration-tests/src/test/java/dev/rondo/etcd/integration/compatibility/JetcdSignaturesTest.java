@@ -38,7 +38,7 @@ class JetcdSignaturesTest {
   }
 
   @Test
-  void theRuntimeTreeIsSmallerThanThatOfJetcd() throws Exception {
+  void theBridgeHasFewerAndSmallerRuntimeDependenciesThanJetcd() throws Exception {
     List<File> ours = JetcdJars.overRondo();
     List<File> theirs = JetcdJars.original(JetcdJars.VERSION);
     System.out.printf("[figure] jetcd-over-rondo: %d jars, %d bytes%n", ours.size(), bytes(ours));
@@ -52,7 +52,7 @@ class JetcdSignaturesTest {
   }
 
   @Test
-  void gradleIsToldThatItTakesThePlaceOfJetcd() throws IOException {
+  void gradleMetadataDeclaresTheBridgeAsAReplacementForJetcdCore() throws IOException {
     String metadata =
         Files.readString(Path.of("../jetcd-over-rondo/target/publications/maven/module.json"));
 

@@ -109,13 +109,13 @@ class ReleasedProgramsTest {
   }
 
   @Test
-  void theQuickStart() throws Exception {
+  void theQuickStartExampleStillRuns() throws Exception {
     assertThat(output("quick-start/target/modules", "QuickStart", cluster.endpoints().get(0)))
         .contains("order 17 is paid", "shipped: true", "workers: 1", cluster.endpoints().get(0));
   }
 
   @Test
-  void aCandidateThatLeads() throws Exception {
+  void theLeaderElectionExampleStillRuns() throws Exception {
     Process candidate =
         JavaProgram.prepare(
                 command("leader/target/lib", "leader.Candidate", "a", cluster.endpoints().get(0)))
@@ -128,7 +128,7 @@ class ReleasedProgramsTest {
   }
 
   @Test
-  void metricsWhileAMemberFails() throws Exception {
+  void theObservabilityExampleStillRuns() throws Exception {
     boolean usesMicrometer = Files.isDirectory(released.root().resolve("integrations/micrometer"));
     List<String> meters =
         usesMicrometer
@@ -139,7 +139,7 @@ class ReleasedProgramsTest {
   }
 
   @Test
-  void restartsWithDelayedLinks() throws Exception {
+  void theGentleRestartExampleStillRuns() throws Exception {
     assertThat(output("etcd-3.4/target/lib", "etcd34.GentleRestart", "1"))
         .containsPattern("one heartbeat interval +\\| 1 +\\| 1 ");
   }

@@ -92,7 +92,7 @@ class ConsolePageTest {
 
   @Test
   @SuppressWarnings("try") // the calls only need to run
-  void theDotsMoveToTheNewLeaderWhenTheOldOneIsFrozenByKeyboard() throws IOException {
+  void showsCallsMovingToTheNewLeaderAfterTheOldOneIsFrozenByKeyboard() throws IOException {
     try (var cluster = CompanionCluster.builder().members(3).console(0, TOKEN).start();
         var calls = new SteadyCalls(cluster.endpoints())) {
       open(cluster, TOKEN);
@@ -140,7 +140,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void namesAreTextAndButtonsNeedTheToken() {
+  void escapesMarkupInNamesAndRequiresTheTokenForButtons() {
     try (var cluster = withMarkup(CompanionCluster.builder()).console(0, TOKEN).start()) {
       open(cluster, "wrong");
       put(cluster.member(0), MARKUP).join();
@@ -181,7 +181,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void noLeaderIsTheLoudestThingAndMovesNoButton() throws IOException {
+  void showsAProminentNoLeaderWarningWithoutShiftingTheButtons() throws IOException {
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       open(cluster, TOKEN);
       var place = box("[value=pause]") + ".top";
@@ -205,7 +205,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void onlyTheButtonsThatEndAMemberAreRed() {
+  void onlyTheKillAndRestartButtonsAreRed() {
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       open(cluster, TOKEN);
       var red =
@@ -223,7 +223,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void aCrossTellsWhichCallFailedAndWhy() throws IOException {
+  void aFailureMarkerShowsWhichCallFailedAndWhy() throws IOException {
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       open(cluster, TOKEN);
       var failure = "Put NOT_FOUND: etcdserver: requested lease not found";
@@ -249,7 +249,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void theLegendHasAllThatALaneShows() {
+  void theLegendCoversEverySymbolInAMemberLane() {
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       open(cluster, TOKEN);
 
@@ -281,7 +281,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void anotherSiteChangesNothingEvenWithTheToken() throws IOException {
+  void blocksRequestsFromAnotherOriginEvenWithTheToken() throws IOException {
     var site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     site.start(); // its page "not found" is enough
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
@@ -308,7 +308,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void theFramesOfANightLeaveThePageSmall() {
+  void theDomAndHeapStayBoundedOverTwelveHoursOfUpdates() {
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       open(cluster, TOKEN);
     }
@@ -336,7 +336,7 @@ class ConsolePageTest {
   }
 
   @Test
-  void aFailedTestLeavesAPageThatStandsAlone(@TempDir Path elsewhere) throws IOException {
+  void aFailedTestSavesASelfContainedHtmlPage(@TempDir Path elsewhere) throws IOException {
     EngineTestKit.engine("junit-jupiter")
         .selectors(selectClass(FailingOrders.class))
         .execute()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class HeartbeatRecordingTest {
   @Test
-  void aRecordingHasTheReadOfAWatchedKeyButNotItsHeartbeats() {
+  void recordsAGetOfAWatchedKeyButNotWatchHeartbeats() {
     try (CompanionCluster cluster = CompanionCluster.builder().members(1).start();
         Etcd etcd =
             Etcd.builder()

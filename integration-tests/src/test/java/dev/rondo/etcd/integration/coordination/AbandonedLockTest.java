@@ -53,7 +53,7 @@ class AbandonedLockTest {
    */
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void anAcquisitionThatIsAppliedLateBlocksNobody(EtcdBackend backend) {
+  void aTimedOutAcquisitionThatIsAppliedLateDoesNotBlockOthers(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start()) {
       EtcdMember frozen = cluster.followers().get(0);
       List<String> healthy = new ArrayList<>(cluster.endpoints());

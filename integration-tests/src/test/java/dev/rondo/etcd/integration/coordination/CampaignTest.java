@@ -87,7 +87,7 @@ class CampaignTest {
   }
 
   @Test
-  void aCloseInterruptsTheTaskAndResignsOnlyAfterItsEnd() {
+  void closeInterruptsTheTaskAndResignsOnlyAfterTheTaskEnds() {
     Campaign campaign =
         election.startCampaign(
             "me",
@@ -129,7 +129,7 @@ class CampaignTest {
   }
 
   @Test
-  void aTaskThatIgnoresTheInterruptLeadsOnAndIsReportedOnce() {
+  void aTaskThatIgnoresTheInterruptRemainsLeaderAndIsLoggedOnce() {
     var end = new CompletableFuture<Void>();
     Campaign campaign =
         coordination
@@ -154,7 +154,7 @@ class CampaignTest {
 
   /** So does a task that ends its worker, if that is the thread which closes the campaign. */
   @Test
-  void anInterruptThatTheCloseItselfCausesEndsTheWait() {
+  void closeStopsWaitingIfItsInterruptIsPassedBackToTheClosingThread() {
     var end = new CompletableFuture<Void>();
     Thread closing = Thread.currentThread();
     Executor passingInterruptsOn =
@@ -221,7 +221,7 @@ class CampaignTest {
   }
 
   @Test
-  void whatATaskThrowsAtACloseIsNotBlamedOnALoss() {
+  void aTaskExceptionDuringCloseIsNotLoggedAsALossOfLeadership() {
     Campaign campaign =
         election.startCampaign(
             "me",
@@ -267,7 +267,7 @@ class CampaignTest {
   }
 
   @Test
-  void aCandidateThatWaitsHasLeftTheQueueWhenItIsClosed() {
+  void closeRemovesAWaitingCandidateFromTheQueue() {
     election.campaign("other", ofSeconds(30));
     Campaign campaign = election.startCampaign("me", terms::add);
     await().until(() -> queue().size() == 2);
@@ -294,7 +294,7 @@ class CampaignTest {
   }
 
   @Test
-  void standsAgainAfterALoss() {
+  void campaignsAgainAfterLosingLeadership() {
     try (Campaign campaign = election.startCampaign("me", this::leadUntilInterrupted)) {
       awaitTerms(1);
 
@@ -306,7 +306,7 @@ class CampaignTest {
   }
 
   @Test
-  void standsAgainWhateverTheTaskDoes() {
+  void campaignsAgainWhetherTheTaskReturnsOrThrows() {
     Campaign campaign =
         election.startCampaign(
             "me",
@@ -328,7 +328,7 @@ class CampaignTest {
   }
 
   @Test
-  void startsWhileEtcdIsDownAndOutlastsALaterOutage() {
+  void startsWhileEtcdIsDownAndSurvivesALaterOutage() {
     network.refuse();
     try (Etcd late = Etcd.builder().endpoints(network.authority()).build();
         Campaign campaign =

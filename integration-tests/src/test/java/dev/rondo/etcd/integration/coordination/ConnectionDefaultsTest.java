@@ -112,7 +112,7 @@ class ConnectionDefaultsTest {
   }
 
   @Test
-  void aCounterGoesOnIfOnlyTheResultOfAConflictIsLost() {
+  void aCounterRetriesIfTheResponseToAConflictingAttemptIsLost() {
     try (Etcd etcd = connect(call -> call.exactlyOnce(true))) {
       Revision conflict = etcd.kv().put(name, "5").header().revision().next();
       isLost = "Txn"::equals;
@@ -169,7 +169,7 @@ class ConnectionDefaultsTest {
   }
 
   @Test
-  void aContenderAsksForASessionAgainUntilItsOwnTimeout() {
+  void acquireRetriesCreatingASessionUntilItsOwnTimeout() {
     try (TcpProxy proxy = refusingProxy();
         Etcd etcd = connect(proxy, call -> call.timeout(Duration.ofMillis(300)))) {
       CompletableFuture<HeldLock> held = etcd.coordination().lock(name).acquireAsync(PATIENCE);
@@ -183,7 +183,7 @@ class ConnectionDefaultsTest {
   }
 
   @Test
-  void aFutureHasTheReasonWhyThereIsNoSession() {
+  void acquireAsyncFailsWithTheCauseIfNoSessionCanBeCreated() {
     Etcd etcd = connect(call -> {});
     etcd.close();
 
@@ -194,7 +194,7 @@ class ConnectionDefaultsTest {
   }
 
   @Test
-  void withoutWaitForReadyAnOutageEndsTheAttempt() {
+  void withoutWaitForReadyAcquireFailsDuringAnOutage() {
     try (TcpProxy proxy = refusingProxy();
         Etcd etcd = connect(proxy, call -> call.waitForReady(false))) {
       EtcdException failure =
@@ -206,7 +206,7 @@ class ConnectionDefaultsTest {
   }
 
   @Test
-  void withoutWaitForReadyACandidatePausesBetweenItsCampaigns() {
+  void withoutWaitForReadyACandidateBacksOffBetweenCampaigns() {
     AtomicInteger grants = new AtomicInteger();
     isLost =
         method -> {

@@ -100,7 +100,7 @@ class CopiedProcessTest {
   }
 
   @Test
-  void aSessionThatFindsAKeyOfItsCopyLeavesThatKeyAndTheLeaseAlone() throws Exception {
+  void aSessionThatDetectsItsCopyDropsItsOwnLockButKeepsTheCopysKeyAndTheLease() throws Exception {
     Session session = original.coordination().session(ofSeconds(5));
     given.leases().keep(session.lease()); // as a copy that has not noticed anything yet
     CoordinationClient copied = copy.coordination().with(copyOf(session));

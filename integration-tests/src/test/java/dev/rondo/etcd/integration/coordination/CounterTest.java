@@ -47,7 +47,7 @@ class CounterTest {
   }
 
   @Test
-  void addsUp() {
+  void addsToASharedValueAndRejectsOverflow() {
     Counter counter = etcd.coordination().counter("counter");
     Counter other = etcd.coordination().counter("counter");
 
@@ -63,7 +63,7 @@ class CounterTest {
   }
 
   @Test
-  void aValueOfAnotherKindIsLeftAlone() {
+  void failsWithADecodingExceptionOnANonNumericValue() {
     Counter counter = etcd.coordination().counter("counter");
     etcd.kv().put("counter", "many");
 

@@ -58,7 +58,7 @@ class DeletedKeysUnderFaultsTest {
   private int namesTaken;
 
   @Test
-  void theFormerOwnerAlwaysFindsOut() {
+  void theFormerOwnerAlwaysDetectsThatItsKeyWasDeleted() {
     rig.start(PARTITIONABLE);
     List<Etcd> rivals = List.of(rig.connect(), rig.connect());
     KvClient cleaner = patient(rivals.get(1).kv());

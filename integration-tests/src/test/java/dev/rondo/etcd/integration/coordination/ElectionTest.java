@@ -97,7 +97,7 @@ class ElectionTest {
   }
 
   @Test
-  void dataBelowTheNameIsNoLeader() {
+  void anUnrelatedKeyUnderTheElectionPrefixIsNotTreatedAsTheLeader() {
     Election election = coordination.election("election/a");
     etcd.kv().put("election/a/last", "2026-12");
 
@@ -115,7 +115,7 @@ class ElectionTest {
   }
 
   @Test
-  void theTaskIsInterruptedWhenTheLeadershipIsLostAndStandsAgain() {
+  void leadInterruptsTheTaskAndThrowsWhenLeadershipIsLost() {
     Session session = coordination.session(ofSeconds(5));
     Election election = coordination.with(session).election("election/a");
     CountDownLatch leading = new CountDownLatch(1);
@@ -144,7 +144,7 @@ class ElectionTest {
   }
 
   @Test
-  void standsAgainAfterALoss() {
+  void leadRepeatedlyCampaignsAgainAfterLosingLeadership() {
     Election election = coordination.election("election/a");
     List<Long> terms = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> done =
@@ -170,7 +170,7 @@ class ElectionTest {
   }
 
   @Test
-  void aTaskThatReturnsBecauseItHasSeenTheLossStandsAgain() {
+  void campaignsAgainIfTheTaskReturnsAfterDetectingLostLeadership() {
     List<Long> terms = new CopyOnWriteArrayList<>();
 
     coordination
@@ -190,7 +190,7 @@ class ElectionTest {
   }
 
   @Test
-  void aGuardOfTheTaskItselfIsNoLossOfTheLeadership() {
+  void aFailureOfTheTasksOwnGuardIsNotTreatedAsLostLeadership() {
     Election election = coordination.election("election/a");
     Compare own = Compare.value("nothing").isEqualTo("there");
 

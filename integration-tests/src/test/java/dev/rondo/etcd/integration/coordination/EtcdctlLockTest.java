@@ -51,7 +51,7 @@ class EtcdctlLockTest {
   }
 
   @Test
-  void theShellWaitsForJava() {
+  void etcdctlWaitsForALockHeldByRondo() {
     Lock lock = etcd.coordination().withHolderName("java").lock("a");
     HeldLock held = lock.acquire(ofSeconds(30));
     CompletableFuture<String> shell =
@@ -66,7 +66,7 @@ class EtcdctlLockTest {
   }
 
   @Test
-  void javaWaitsForTheShell(@TempDir Path folder) throws IOException {
+  void rondoWaitsForALockHeldByEtcdctl(@TempDir Path folder) throws IOException {
     Path holding = Files.createFile(folder.resolve("holding"));
     CompletableFuture<String> shell =
         CompletableFuture.supplyAsync(
@@ -95,7 +95,7 @@ class EtcdctlLockTest {
   }
 
   @Test
-  void bothSeeOneLeader() {
+  void rondoAndEtcdctlSeeTheSameLeader() {
     Election election = etcd.coordination().election("c");
     Leadership leadership = election.campaign("java", ofSeconds(30));
     String endpoints = "--endpoints=" + String.join(",", given.cluster().endpoints());

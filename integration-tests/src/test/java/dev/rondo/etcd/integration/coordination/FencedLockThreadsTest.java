@@ -54,7 +54,7 @@ class FencedLockThreadsTest {
   }
 
   @Test
-  void threadsHoldOneAtATimeWithRisingTokens() throws Exception {
+  void threadsHoldTheLockOneAtATimeWithIncreasingFencingTokens() throws Exception {
     List<Long> tokens = new ArrayList<>();
     List<Future<?>> turns = new ArrayList<>();
 
@@ -82,7 +82,7 @@ class FencedLockThreadsTest {
   }
 
   @Test
-  void aShortWaitIsRefusedOnlyWhileAnotherHolds() throws InterruptedException {
+  void tryLockWithAShortTimeoutFailsOnlyWhileTheLockIsHeld() throws InterruptedException {
     assertThat(rival.tryLock(1, MILLISECONDS)).isTrue();
     assertThat(lock.tryLock(20, MILLISECONDS)).isFalse();
 
@@ -114,7 +114,7 @@ class FencedLockThreadsTest {
   }
 
   @Test
-  void lockKeepsItsPlaceAndTheStatusOfAnInterrupt() throws Exception {
+  void anInterruptedLockCallKeepsItsQueuePositionAndTheInterruptStatus() throws Exception {
     rival.lock();
     Future<Long> token =
         threads.submit(
@@ -132,7 +132,7 @@ class FencedLockThreadsTest {
   }
 
   @Test
-  void anInterruptEndsTheOtherWaitsAndIsCleared() throws Exception {
+  void anInterruptAbortsLockInterruptiblyAndTimedTryLockAndIsCleared() throws Exception {
     rival.lock();
     FencedLock third = etcd.coordination().reentrantLock("fenced");
     Future<?> unlimited = threads.submit(() -> assertInterrupted(lock::lockInterruptibly));

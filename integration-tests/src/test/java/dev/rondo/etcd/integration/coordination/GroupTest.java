@@ -42,7 +42,7 @@ class GroupTest {
   }
 
   @Test
-  void seesMembersComeAndGo() {
+  void tracksMembersAsTheyJoinUpdateAndLeave() {
     try (Group group = etcd.namespace("tenant/").coordination().group("workers")) {
       List<Map<String, String>> seen = new CopyOnWriteArrayList<>();
       group.onChange(seen::add);
@@ -92,7 +92,7 @@ class GroupTest {
   }
 
   @Test
-  void aMemberComesBackWhenAnotherOfTheSameNameHasLeft() {
+  void aDisplacedMemberRegistersAgainAfterTheMemberWithTheSameNameLeaves() {
     List<BoundKey.State> states = new CopyOnWriteArrayList<>();
     try (Group group = etcd.coordination().group("workers");
         GroupMember first = group.join("a", "first")) {

@@ -56,7 +56,7 @@ class GroupUnderFaultsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void nobodyIsMissingForLong(EtcdBackend backend) {
+  void noGroupMemberIsMissingForLongerThanTheTtl(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
         Group group = etcd.coordination().group("group", TTL)) {

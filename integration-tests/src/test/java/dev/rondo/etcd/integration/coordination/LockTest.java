@@ -74,7 +74,7 @@ class LockTest {
   }
 
   @Test
-  void keysOfNobodyDoNotHoldIt() {
+  void unrelatedKeysUnderTheLockPrefixDoNotBlockTheLock() {
     Session other = etcd.coordination().session(ofSeconds(30));
     etcd.kv().put("lock/a/last", "2026-12");
     etcd.kv().put("lock/a/b-of-a-lease", "", put -> put.lease(other.lease()));
@@ -93,7 +93,7 @@ class LockTest {
   }
 
   @Test
-  void aHolderOfGosClientWithANegativeLeaseIdExcludesOthers() {
+  void aGoClientLockKeyWithANegativeLeaseIdExcludesOthers() {
     LeaseId lease = etcd.leases().grant(LONG, LeaseId.of(-0x7b)).id();
     etcd.kv().put("lock/a/-7b", "", put -> put.lease(lease));
 
@@ -105,7 +105,7 @@ class LockTest {
   }
 
   @Test
-  void anAttemptThatTimesOutNamesTheKeyThatItWaitedFor() {
+  void anAcquireTimeoutReportsTheBlockingKey() {
     Lock lock = etcd.coordination().lock("lock/a");
     try (HeldLock held = lock.acquire(LONG)) {
       String key = etcd.kv().get(KeyRange.prefix("lock/a/")).kvs().get(0).key().utf8();
@@ -188,7 +188,7 @@ class LockTest {
   }
 
   @Test
-  void aRefusedWriteShowsTheLossAtOnce() {
+  void aRejectedGuardedWriteMarksTheLockAsLostImmediately() {
     HeldLock former = etcd.coordination().lock("lock/a").acquire(LONG);
     var kv = former.kv().namespace("guar");
 
@@ -199,7 +199,7 @@ class LockTest {
   }
 
   @Test
-  void aWriteThatAnotherGuardRefusesIsNoLoss() {
+  void aWriteRejectedByAnotherGuardDoesNotMarkTheLockAsLost() {
     try (HeldLock held = etcd.coordination().lock("lock/a").acquire(LONG)) {
       var kv = held.kv().guardedBy(Compare.value("nothing").isEqualTo("there"));
 
@@ -210,7 +210,7 @@ class LockTest {
   }
 
   @Test
-  void askingTheClusterShowsTheLossAtOnce() {
+  void confirmDetectsALostLockImmediately() {
     HeldLock held = etcd.coordination().lock("lock/a").acquire(LONG);
     assertThat(held.confirm()).isTrue();
 
@@ -264,7 +264,7 @@ class LockTest {
   }
 
   @Test
-  void anotherNumberOfPermitsIsRefused() {
+  void aSemaphoreRejectsAMismatchedPermitCount() {
     try (HeldLock held = etcd.coordination().semaphore("lock/s", 2).acquire(LONG)) {
       assertThat(held.isHeld()).isTrue();
       assertThat(code(() -> etcd.coordination().semaphore("lock/s", 3).acquire(LONG)))
@@ -275,7 +275,7 @@ class LockTest {
   }
 
   @Test
-  void theEndOfASessionReleasesItsLocksAndEndsItsWaiters() throws InterruptedException {
+  void losingASessionReleasesItsLocksAndFailsItsWaiters() throws InterruptedException {
     Session session = etcd.coordination().session(ofSeconds(10));
     Lock own = etcd.coordination().with(session).lock("lock/a");
     HeldLock held = own.acquire(LONG);
@@ -344,7 +344,7 @@ class LockTest {
   }
 
   @Test
-  void aLockBelowAnotherNameIsNotInTheWay() {
+  void aLockWithANestedNameDoesNotBlockTheParentName() {
     try (HeldLock below = etcd.coordination().lock("lock/a/b").acquire(LONG);
         HeldLock held = etcd.coordination().lock("lock/a").tryAcquire().orElseThrow()) {
       assertThat(below.isHeld()).isTrue();

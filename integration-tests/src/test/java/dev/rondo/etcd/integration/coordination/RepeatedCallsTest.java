@@ -88,7 +88,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void aGrantFindsItsOwnLease() {
+  void aDuplicatedGrantSucceedsWithTheLeaseOfItsFirstAttempt() {
     LeaseGrant grant = etcd.leases().grant(ofMinutes(1));
 
     assertThat(grant.ttl()).isEqualTo(ofMinutes(1));
@@ -116,7 +116,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void anAttemptWhoseSecondTryIsRefusedLeavesNothingBehind() {
+  void anAcquireWhoseDuplicateRequestIsRejectedLeavesNoKey() {
     CoordinationClient coordination = etcd.coordination().withTtl(ofMinutes(10));
     secondTransaction = TOO_MANY_REQUESTS;
 
@@ -128,7 +128,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void aFirstTryThatIsAppliedAfterTheReleaseIsUndone() {
+  void aLockRequestAppliedAfterTheReleaseDoesNotBlockOthers() {
     etcd.coordination().withTtl(ofSeconds(4)).lock(name).acquire(PATIENCE).close();
 
     transactions.get(0).run();
@@ -145,7 +145,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void aLockOfJetcdThatIsGivenUpLeavesNothingBehind() {
+  void aCancelledJetcdLockLeavesNoKey() {
     long lease = given.leases().grant(ofMinutes(10)).id().value();
     try (Client jetcd = RondoJetcd.over(etcd)) {
       CompletableFuture<CompletableFuture<?>> locking = new CompletableFuture<>();
@@ -159,7 +159,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void aLockOfJetcdWhoseSecondTryIsRefusedLeavesNothingBehind() {
+  void aJetcdLockWhoseDuplicateRequestIsRejectedLeavesNoKey() {
     long lease = given.leases().grant(ofMinutes(10)).id().value();
     secondTransaction = TOO_MANY_REQUESTS;
     try (Client jetcd =

@@ -77,7 +77,7 @@ class RepeatedLeadershipTest {
   }
 
   @Test
-  void resignsLogsAndStandsAgainAfterAnUnknownOutcome() {
+  void resignsLogsAndCampaignsAgainAfterAnUnknownOutcome() {
     lead(1, this::writeWithUnknownOutcome);
 
     assertThat(terms).extracting(Leadership::token).hasSize(2).doesNotHaveDuplicates();
@@ -88,7 +88,7 @@ class RepeatedLeadershipTest {
   }
 
   @Test
-  void findsTheErrorOfAFutureThatTheTaskHasJoined() {
+  void campaignsAgainAfterAnUnknownOutcomeWrappedByFutureJoin() {
     lead(
         1,
         leadership -> {
@@ -100,7 +100,7 @@ class RepeatedLeadershipTest {
   }
 
   @Test
-  void endsWithAnErrorThatWillNotPass() {
+  void stopsAndThrowsOnAPermanentEtcdError() {
     assertThatThrownBy(
             () ->
                 lead(
@@ -115,7 +115,7 @@ class RepeatedLeadershipTest {
   }
 
   @Test
-  void endsWithTheExceptionOfTheTask() {
+  void stopsAndRethrowsTheTasksOwnException() {
     var own = new IOException("of the task");
 
     assertThatThrownBy(
@@ -131,7 +131,7 @@ class RepeatedLeadershipTest {
   }
 
   @Test
-  void logsWhatTheTaskThrowsAfterALoss() throws IOException {
+  void logsATaskExceptionAfterLostLeadershipAndCampaignsAgain() throws IOException {
     lead(
         1,
         leadership -> {
@@ -147,7 +147,7 @@ class RepeatedLeadershipTest {
   }
 
   @Test
-  void anInterruptEndsItWhileItWaitsToStandAgain() {
+  void anInterruptCancelsTheBackoffBeforeTheNextCampaign() {
     assertThatThrownBy(
             () ->
                 lead(

@@ -47,7 +47,7 @@ class ServiceRegistryTest {
   }
 
   @Test
-  void bothSidesTellThatAPermissionIsMissingAndHealWhenItIsGranted() {
+  void registrationAndDirectoryReportAMissingPermissionAndRecoverOnceItIsGranted() {
     KeyRange orders = KeyRange.prefix("services/orders/");
     try (var guarded = Guarded.start(backend);
         var root = guarded.root();
@@ -87,7 +87,7 @@ class ServiceRegistryTest {
   }
 
   @Test
-  void aValueThatIsTooLargeIsReportedAndTheNextIsWrittenAlsoThroughAProxy() {
+  void reportsAnOversizedValueAndWritesTheNextUpdateThroughAGrpcProxy() {
     try (var cluster = backend.cluster().start();
         var proxy = GrpcProxy.start(cluster);
         var etcd = Etcd.builder().endpoints(proxy.endpoint()).build();

@@ -51,7 +51,7 @@ class StoppingProgramTest {
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("table")
   @FullRun.Programs
-  void theJvmEndsAndItsKeyGoes(KeyHolder holder, ProgramStop stop)
+  void theJvmExitsAndItsKeyIsRemoved(KeyHolder holder, ProgramStop stop)
       throws IOException, InterruptedException {
     String name = given.newPrefix() + "held";
     int others = holder.name().startsWith("WAIT") ? 1 : 0;

@@ -37,7 +37,7 @@ class TimeToLiveTest {
     "PT2500000H0.001S, at most 2500000 h, 2500000 h 1 ms",
     "PT9223372036854775807S, at most 2500000 h, 2562047788015215 h 30 min 7 s"
   })
-  void allMethodsRefuseATimeToLiveAlike(Duration ttl, String limit, String printed) {
+  void allMethodsRejectAnInvalidTtlWithTheSameMessage(Duration ttl, String limit, String printed) {
     List<ThrowingCallable> methods =
         List.of(
             () -> etcd.coordination().withTtl(ttl),
@@ -56,7 +56,7 @@ class TimeToLiveTest {
 
   @ParameterizedTest
   @CsvSource({"PT30S, PT30S", "PT30.001S, PT31S", "P365D, P365D", "PT2500000H, PT2500000H"})
-  void aLockGetsWholeSeconds(Duration ttl, Duration granted) {
+  void aLockTtlIsRoundedUpToWholeSeconds(Duration ttl, Duration granted) {
     try (HeldLock held = etcd.coordination().withTtl(ttl).lock("a").tryAcquire().orElseThrow()) {
       LeaseId lease = etcd.kv().get(KeyRange.prefix("a/")).kvs().get(0).lease();
 
@@ -83,7 +83,7 @@ class TimeToLiveTest {
 
   @ParameterizedTest
   @CsvSource({"PT30S, PT0S", "PT30S, PT10S", "PT29.5S, PT10S"})
-  void aMarginMayBeAThirdOfWhatWasGranted(Duration ttl, Duration margin) {
+  void acceptsAMarginOfUpToAThirdOfTheGrantedTtl(Duration ttl, Duration margin) {
     try (Session session = etcd.coordination().session(ttl, margin)) {
       assertThat(session.isAlive()).isTrue();
     }

@@ -35,7 +35,7 @@ class HarnessTest {
   private static final int STEPS = 200;
 
   @Property(tries = 2, seed = "1", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void equalClustersAnswerAlike(@ForAll("programs") Program program) {
+  void findsNoDifferenceBetweenIdenticalClusters(@ForAll("programs") Program program) {
     try (var comparison =
         beside(new Deviation(UnaryOperator.identity(), UnaryOperator.identity()))) {
       comparison.run(program);
@@ -43,7 +43,7 @@ class HarnessTest {
   }
 
   @Property(tries = 1, seed = "2", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void aVersionThatIsCountedWronglyTakesThreePutsAndARead(@ForAll("programs") Program program) {
+  void shrinksAWrongKeyVersionToAtMostFourSteps(@ForAll("programs") Program program) {
     var answerDifference =
         differenceFrom(
             new Deviation(HarnessTest::countingToTwo, UnaryOperator.identity()), program);
@@ -64,7 +64,7 @@ class HarnessTest {
   }
 
   @Property(tries = 1, seed = "3", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void deletionsThatAWatchMissesTakeAPutAWatchAndADeletion(@ForAll("programs") Program program) {
+  void shrinksAMissingDeleteEventToAtMostFourSteps(@ForAll("programs") Program program) {
     var answerDifference =
         differenceFrom(
             new Deviation(HarnessTest::withoutDeletions, UnaryOperator.identity()), program);
@@ -87,7 +87,7 @@ class HarnessTest {
   }
 
   @Property(tries = 1, seed = "4", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
-  void anotherTextOfAnErrorTakesOneRequest(@ForAll("programs") Program program) {
+  void shrinksADifferentErrorMessageToOneStep(@ForAll("programs") Program program) {
     var answerDifference =
         differenceFrom(
             new Deviation(
@@ -118,7 +118,7 @@ class HarnessTest {
   }
 
   @Example
-  void aProgramIsReadAsItIsWritten() {
+  void aProgramRoundTripsThroughParseAndToString() {
     var written =
         """
 

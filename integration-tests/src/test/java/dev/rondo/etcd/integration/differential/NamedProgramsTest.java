@@ -36,7 +36,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aLeaseHasAShortestTimeToLive() {
+  void leaseGrantsBelowTheMinimumTtlBehaveAsOnEtcd() {
     run(
         """
         LeaseGrant TTL: 1 ID: 5
@@ -49,7 +49,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void anIdIsDrawnForALeaseThatComesWithoutOne() {
+  void generatesALeaseIdIfTheGrantHasNone() {
     run(
         """
         LeaseGrant TTL: 600
@@ -91,7 +91,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aWatchThatWasOvertakenByACompactionKeepsItsId() {
+  void reusingTheIdOfACompactedWatchBehavesAsOnEtcd() {
     run(
         """
         Put key: "a"
@@ -106,7 +106,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aWatchFromTheCompactedRevisionIsToldOfIt() {
+  void watchesAndReadsAtAndBeforeTheCompactedRevisionBehaveAsOnEtcd() {
     run(
         """
         Put key: "a" value: "1"
@@ -121,7 +121,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void theHashOfAStoreThatIsEmptyAfterACompactionCountsNothingOfBefore() {
+  void theHashOfACompactedAndEmptiedStoreMatchesEtcd() {
     run(
         """
         Put key: "c"
@@ -140,7 +140,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void whatWasDeletedBeforeACompactionIsNotSeenAtIt() {
+  void compactionAtTheRevisionOfADeleteBehavesAsOnEtcd() {
     run(
         """
         Put key: "a"
@@ -155,7 +155,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void nestedTransactionsAreCheckedTogether() {
+  void nestedTransactionsAreValidatedAsOnEtcd() {
     run(
         """
         Txn success { request_put { key: "a" } } success { request_txn { success { request_put { key: "a" } } } }
@@ -170,7 +170,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aTransactionIsUndoneAsAWhole() {
+  void aFailingTransactionAppliesNoneOfItsWrites() {
     run(
         """
         Put key: "a" value: "1"
@@ -184,7 +184,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aPutAfterADeletionOfItsTransactionIsToldWithoutPreviousValue() {
+  void prevKvOfAPutAfterADeleteInOneTransactionMatchesEtcd() {
     run(
         """
         Watch create_request { range_end: "c" prev_kv: true }
@@ -194,7 +194,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aDeletionAfterAPutOfItsTransactionIsToldWithTheValueBeforeBoth() {
+  void prevKvOfADeleteAfterAPutInOneTransactionMatchesEtcd() {
     run(
         """
         Watch create_request { range_end: "c" prev_kv: true }
@@ -204,7 +204,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aMemberThatWasRemovedIsNotFoundWhoeverIsToPromoteIt() {
+  void promotingARemovedLearnerFailsAsOnEtcdOnEveryMember() {
     TOGETHER.run(
         Program.parse(
             """
@@ -217,7 +217,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aMemberThatIsNotInSyncIsNotPromotedWhateverItIs() {
+  void promotingAStartedOrUnstartedVoterFailsAsOnEtcd() {
     TOGETHER.run(
         Program.parse(
             """
@@ -229,7 +229,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aTransactionHasALargestNumberOfOperations() {
+  void theOperationLimitOfATransactionMatchesEtcd() {
     runTxn(TxnRequest.newBuilder().addAllSuccess(gets(128)).addAllFailure(gets(128)).build());
     runTxn(TxnRequest.newBuilder().addAllSuccess(gets(129)).build());
     runTxn(TxnRequest.newBuilder().addAllFailure(gets(129)).build());
@@ -248,7 +248,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void aRequestHasALargestSize() {
+  void theRequestSizeLimitMatchesEtcd() {
     for (int size :
         new int[] {MEBIBYTE, MEBIBYTE * 3 / 2 - 100, MEBIBYTE * 3 / 2 + 1, 2 * MEBIBYTE + 1}) {
       ALONE.run(
@@ -267,7 +267,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void eventsOfFragmentsAreAllOfTheEvents() {
+  void aFragmentedWatchDeliversTheSameEventsAsEtcd() {
     var programSteps = new ArrayList<ProgramStep>();
     for (int i = 0; i < 8; i++) {
       programSteps.add(put("a" + i, MEBIBYTE / 2));
@@ -281,7 +281,7 @@ class NamedProgramsTest {
   }
 
   @Test
-  void membersAreRefused() {
+  void invalidMembershipChangesAreRejectedAsOnEtcd() {
     run(
         """
         MemberAdd isLearner: true

@@ -51,7 +51,7 @@ class PermissionGapsTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aUserTouchesNoKeyWithoutPermission(EtcdBackend backend) {
+  void deniesRequestsForKeysOutsideTheUsersPermissions(EtcdBackend backend) {
     try (var side = Side.start(backend, 1)) {
       PREPARATION.steps().forEach(side::take);
 

@@ -110,7 +110,7 @@ class WaitingInQueuesTest {
   }
 
   @Test
-  void aLockGoesToThoseWhoWaitAtAnyMemberInTheirOrder() throws Exception {
+  void waitersOnDifferentMembersGetTheLockInArrivalOrder() throws Exception {
     start(3);
     var first = lock(0, 3).get();
     var second = lock(1, 2);
@@ -127,7 +127,7 @@ class WaitingInQueuesTest {
   }
 
   @Test
-  void whoCancelsLeavesTheQueue() throws Exception {
+  void aCancelledWaiterIsRemovedFromTheQueue() throws Exception {
     start(1);
     lock(0, 1).get();
 
@@ -138,7 +138,7 @@ class WaitingInQueuesTest {
   }
 
   @Test
-  void whoLosesTheLeaseWhileWaitingDoesNotGetTheLock() throws Exception {
+  void aWaiterWhoseLeaseIsRevokedDoesNotGetTheLock() throws Exception {
     start(1);
     lock(0, 1).get();
     var second = lock(0, 2);
@@ -150,7 +150,7 @@ class WaitingInQueuesTest {
   }
 
   @Test
-  void whoWaitedAtAKilledMemberKeepsThePlaceInTheQueue() throws Exception {
+  void aWaiterKeepsItsQueuePositionWhenItRetriesAfterItsMemberIsKilled() throws Exception {
     start(3);
     int follower = cluster.leader() == cluster.member(1) ? 2 : 1;
     lock(0, 1).get();

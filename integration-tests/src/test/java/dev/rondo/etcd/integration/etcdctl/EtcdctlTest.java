@@ -116,7 +116,7 @@ class EtcdctlTest {
   }
 
   @Test
-  void tellsWhatIsWrong() {
+  void errorOutputMatchesEtcd() {
     start(1);
 
     alike(
@@ -153,7 +153,7 @@ class EtcdctlTest {
   }
 
   @Test
-  void makesTransactions() {
+  void txnOutputMatchesEtcd() {
     start(1);
 
     alike("put a 1");
@@ -166,7 +166,7 @@ class EtcdctlTest {
   }
 
   @Test
-  void watches() {
+  void watchOutputMatchesEtcd() {
     start(1);
 
     alike(
@@ -186,7 +186,7 @@ class EtcdctlTest {
   }
 
   @Test
-  void keepsLeases() {
+  void leaseOutputMatchesEtcd() {
     start(1);
 
     alike(
@@ -280,7 +280,7 @@ class EtcdctlTest {
   }
 
   @Test
-  void looksAtAMember() {
+  void statusAndMaintenanceOutputMatchesEtcdForOneMember() {
     start(1);
 
     alike(
@@ -303,7 +303,7 @@ class EtcdctlTest {
   }
 
   @Test
-  void looksAtThreeMembers() {
+  void memberListHealthAndHashOutputMatchesEtcdForThreeMembers() {
     start(3);
 
     alike("put a 1");

@@ -55,7 +55,7 @@ class BusyMachineTest {
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
 
   @Test
-  void noEndpointIsDisconnectedAndNoStormOfRepetitionsArises() throws Exception {
+  void cpuLoadCausesNoDisconnectsAndNoRetryStorm() throws Exception {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Connection connection =
             Connection.builder().endpoints(cluster.endpoints()).listener(events::add).build()) {
@@ -109,7 +109,7 @@ class BusyMachineTest {
   }
 
   @Test
-  void aThousandExistingLeasesAreTakenUp() throws Exception {
+  void keepsAThousandExistingLeasesAlive() throws Exception {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
       AsyncLeaseClient leases = LeaseClient.over(connection).async();

@@ -107,7 +107,8 @@ class CertificateRotationTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void noCallFailsWhileClientsMembersAndTheCaAreRenewed(EtcdBackend backend) throws Exception {
+  void noCallFailsWhileClientMemberAndCaCertificatesAreRotated(EtcdBackend backend)
+      throws Exception {
     ExecutorService callers = Executors.newFixedThreadPool(2 * CALLERS_OF_A_KIND);
     try (Certificates old = Certificates.create();
         Certificates next = Certificates.create()) {

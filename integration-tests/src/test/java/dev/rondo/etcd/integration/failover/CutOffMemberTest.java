@@ -67,7 +67,7 @@ class CutOffMemberTest {
   }
 
   @Test
-  void callsGoOnThroughTheOneMemberAndThenThroughTheOther() {
+  void idempotentCallsFailOverWhicheverOfTwoMembersIsPartitioned() {
     KvClient again = kv.with(call -> call.idempotent(true));
     for (List<EtcdMember> pair : List.of(List.of(a, b), List.of(b, a))) {
       FaultRig.awaitConnected(client);
@@ -82,7 +82,7 @@ class CutOffMemberTest {
 
   /** The setting that the guide names for networks that lose packets. */
   @Test
-  void withALongerProbeTimeoutWritesOutlastAStallOfASecond() {
+  void withALongerProbeTimeoutWritesSurviveAOneSecondStall() {
     KvClient patient =
         rig.connect(
                 builder ->
@@ -103,7 +103,7 @@ class CutOffMemberTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PUT", "DELETE", "TXN"})
-  void oneWriteEndsAsUnknownAndTheNextSucceeds(KvCall write) {
+  void oneWriteHasAnUnknownOutcomeAndLaterWritesSucceed(KvCall write) {
     List<KvCallResult> calls = triedWhileCutOff(write);
 
     assertThat(calls.subList(2, CALLS)).noneMatch(KvCallResult::hasFailed);
@@ -133,7 +133,7 @@ class CutOffMemberTest {
   }
 
   @Test
-  void aQuietClientCreatesAWatchThoughEachConnectionWasForgottenOnTheWay() {
+  void anIdleClientCreatesAWatchAfterAllItsConnectionsWereSilentlyDropped() {
     KvClient quiet = rig.connect().kv();
 
     rig.cluster().members().forEach(member -> member.proxy().forget());

@@ -49,7 +49,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void readsGoOnWhenTheEndpointsAreSwappedBeforeTheOnlyOneDies() {
+  void readsSucceedIfTheOnlyEndpointIsReplacedBeforeItDies() {
     connection.replaceEndpoints(others());
     rig.begin(KILLED, etcd.member(0));
 
@@ -57,7 +57,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void readsGoOnWhenTheEndpointsAreSwappedAfterTheOnlyOneDied() {
+  void readsSucceedIfTheOnlyEndpointIsReplacedAfterItDied() {
     rig.begin(KILLED, etcd.member(0));
     connection.replaceEndpoints(others());
 
@@ -76,7 +76,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void anEndpointThatWasNotInTheListIsReachedOnceItIs() {
+  void statusRejectsAnUnlistedEndpointUntilItIsAdded() {
     MaintenanceClient maintenance = MaintenanceClient.over(connection);
     EtcdMember other = etcd.member(1);
     assertThatThrownBy(() -> maintenance.status(Endpoint.parse(other.endpoint())))

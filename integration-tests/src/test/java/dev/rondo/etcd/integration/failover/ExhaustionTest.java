@@ -38,7 +38,7 @@ class ExhaustionTest {
 
   @ParameterizedTest
   @EnumSource
-  void aClientWorksAgainOnceThereIsEnough(Scarcity resource) throws Exception {
+  void aClientRecoversAfterRunningOutOfMemoryOrThreads(Scarcity resource) throws Exception {
     EtcdBackend backend = EtcdBackend.companion();
     try (EtcdCluster cluster = backend.cluster().proxied().start();
         Etcd other = Etcd.builder().endpoints(cluster.member(0).directEndpoint()).build()) {

@@ -93,7 +93,7 @@ class IsolatedMemberTest {
 
   @Test
   @Measured
-  void callsThatNeedTheQuorumGoOnElsewhereAndLocalReadsAreServed() {
+  void quorumCallsFailOverWhileTheIsolatedMemberStillServesSerializableReads() {
     start();
     KvClient reader = rig.connect(PickPolicy.ROUND_ROBIN).kv();
     KvClient writer =
@@ -121,7 +121,7 @@ class IsolatedMemberTest {
   @ParameterizedTest(name = "the leader reports the timeout of its probe: {0}")
   @ValueSource(booleans = {false, true})
   @Measured
-  void aLeaderGetsNoNewWritesAndThoseThatItHasEndEarly(boolean hasServerTimeouts) {
+  void anIsolatedLeaderGetsNoNewWritesAndItsPendingWritesFailEarly(boolean hasServerTimeouts) {
     // With this timeout, it still leads when the first probe of its quorum times out.
     rig.start(rig.members().partitionable().electionTimeout(ofSeconds(2)));
     var tuning = GrpcTuning.builder();
@@ -153,13 +153,13 @@ class IsolatedMemberTest {
   }
 
   @Test
-  void callsFollowNewEndpointsAwayFromAMemberThatSeesNoLeader() {
+  void callsSwitchToNewEndpointsAfterTheMemberDetectsItsIsolation() {
     assertCallsFollowNewEndpoints(call -> {}, () -> awaitNoLeaderAt(follower));
   }
 
   @Test
   @FullRun.Scenarios
-  void callsFollowNewEndpointsBeforeTheMemberNotices() {
+  void callsSwitchToNewEndpointsBeforeTheMemberDetectsItsIsolation() {
     assertCallsFollowNewEndpoints(call -> call.timeout(DEADLINE), () -> {});
   }
 
@@ -184,7 +184,7 @@ class IsolatedMemberTest {
   @ParameterizedTest
   @EnumSource(names = {"PUT", "DELETE", "TXN"})
   @FullRun.Scenarios
-  void writesGoOnThroughTheOthersAfterOneThatEndedAsUnknown(KvCall write) {
+  void writesFailOverAfterAtMostOneUnknownOutcome(KvCall write) {
     start();
     KvClient kv = connect(DEADLINE, follower, leader);
 
@@ -233,7 +233,7 @@ class IsolatedMemberTest {
   /** The deadline ends before the client retries elsewhere. The member may detect that first. */
   @Test
   @FullRun.Scenarios
-  void ofTwoReadsWithAShortDeadlineOneFailsAtMost() {
+  void atMostOneOfTwoReadsWithAShortDeadlineFails() {
     start();
     KvClient kv = connect(ofMillis(700), follower, leader);
 
@@ -246,7 +246,7 @@ class IsolatedMemberTest {
 
   @Test
   @FullRun.Scenarios
-  void localReadsAreAnsweredWithARevisionThatShowsThemToBeStale() {
+  void serializableReadsReturnAStaleRevisionUntilThePartitionHeals() {
     start();
     KvClient all = connect(DEADLINE);
     KvClient alone = connect(DEADLINE, follower);
@@ -266,7 +266,7 @@ class IsolatedMemberTest {
 
   @Test
   @FullRun.Scenarios
-  void aFewReadsNeedOneMoreAttemptAndWritesNone() {
+  void aFewReadsNeedOneRetryAndWritesNeedNone() {
     start();
     int calls = Lengths.of(150, 1_500);
     RequestCounter attempts = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
@@ -294,7 +294,7 @@ class IsolatedMemberTest {
 
   @Test
   @FullRun.Scenarios
-  void aLeaderAloneNeitherWritesNorReadsLinearizably() {
+  void anIsolatedLeaderServesNeitherWritesNorLinearizableReads() {
     WireMember alone = startWithWireToLeader();
     List<Runnable> calls =
         List.of(
@@ -321,7 +321,7 @@ class IsolatedMemberTest {
   @Test
   @FullRun.Scenarios
   @Measured
-  void whatRequiresALeaderEndsSoonAfterNoneIsSeen() {
+  void callsAndWatchesThatRequireALeaderFailSoonAfterTheLeaderStepsDown() {
     WireMember alone = startWithWireToLeader();
     WireMember strict = alone.requiringLeader();
     CompletableFuture<Status> watchEnd = strict.watch("key");

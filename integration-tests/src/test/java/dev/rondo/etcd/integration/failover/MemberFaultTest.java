@@ -208,25 +208,25 @@ class MemberFaultTest {
   @Smoke
   @ParameterizedTest(name = "{0}")
   @MethodSource("inEachBuild")
-  void callsGoOn(FaultRow row) {
+  void callsContinueWhileAMemberFails(FaultRow row) {
     new FaultRun(rig, row).run();
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("inTheGate")
-  void callsGoOnInMoreCases(FaultRow row) {
-    callsGoOn(row);
+  void callsContinueWhileAMemberFailsInMoreCases(FaultRow row) {
+    callsContinueWhileAMemberFails(row);
   }
 
   @FullRun.Scenarios
   @ParameterizedTest(name = "{0}")
   @MethodSource("inTheScenarios")
-  void callsGoOnInAllOtherCases(FaultRow row) {
-    callsGoOn(row);
+  void callsContinueWhileAMemberFailsInAllOtherCases(FaultRow row) {
+    callsContinueWhileAMemberFails(row);
   }
 
   @Test
-  void readsGoOnAfterAllMembersWereDown() {
+  void readsResumeAfterAllMembersWereDown() {
     EtcdCluster cluster = rig.start();
     BackgroundLoad load = rig.load(rig.connect().kv(), CallerMix.of(8, 0));
     load.awaitProgress();

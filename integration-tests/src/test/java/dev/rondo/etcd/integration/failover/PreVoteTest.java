@@ -54,7 +54,7 @@ class PreVoteTest {
   }
 
   @Test
-  void inTheClustersOfOtherTestsAnIsolatedMemberKeepsItsTerm() throws IOException {
+  void anIsolatedMemberKeepsItsRaftTermInTheDefaultTestCluster() throws IOException {
     rig.start(PARTITIONABLE);
     EtcdMember follower = rig.follower();
     long before = appliedTerm(follower);
@@ -68,7 +68,7 @@ class PreVoteTest {
 
   @Test
   @Measured
-  void withoutPreVoteCallsGoOnAsSoonAsTheForcedElectionIsOver() throws IOException {
+  void withoutPreVoteCallsResumeAsSoonAsTheForcedElectionIsOver() throws IOException {
     EtcdCluster cluster = rig.start(rig.members(ISOLATED).flag("--pre-vote=false"));
     KvClient patient = rig.connect().kv().with(call -> call.timeout(PATIENCE.multipliedBy(2)));
     BackgroundLoad load = rig.load(patient, CallerMix.of(4, 4));

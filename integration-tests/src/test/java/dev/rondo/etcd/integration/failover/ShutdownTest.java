@@ -120,7 +120,7 @@ class ShutdownTest {
   @ParameterizedTest(name = "leader: {0}, first: {1}")
   @MethodSource("orders")
   @Measured
-  void readsOnTheirWayAreAnsweredOnceTheOnlyEndpointIsBack(boolean isLeader, boolean isFirst) {
+  void pendingReadsSucceedOnceTheOnlyEndpointIsBack(boolean isLeader, boolean isFirst) {
     EtcdMember pinned = isLeader ? cluster.leader() : rig.follower();
     EtcdMember other = rig.others(pinned)[0];
     Etcd client = connect(pinned);
@@ -186,7 +186,7 @@ class ShutdownTest {
   }
 
   @Test
-  void anEndpointThatIsNotInTheListIsReachedByAConnectionOfItsOwn() {
+  void anUnlistedEndpointRequiresASeparateConnection() {
     EtcdMember listed = cluster.member(0);
     EtcdMember other = cluster.member(1);
     Etcd client = connect(listed);
@@ -202,7 +202,7 @@ class ShutdownTest {
   }
 
   @Test
-  void aPutIsRefusedByNameWhereThereIsNoLeader() {
+  void aPutFailsWithNoLeaderAndIsNotAppliedWithoutAQuorum() {
     EtcdMember alone = cluster.member(0);
     Etcd client = connect(alone);
     client.kv().delete("refused");

@@ -90,7 +90,7 @@ class SrvDiscoveryTest {
   }
 
   @Test
-  void oneMemberInDnsLeadsToAllThatTheClusterLists() {
+  void discoversAllMembersFromASingleSrvRecord() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         DnsServer dns = DnsServer.start(records(cluster, "_etcd-client._tcp.etcd.test", 1));
         Etcd etcd =

@@ -34,7 +34,7 @@ class TlsSettingsTest {
   }
 
   @Test
-  void aFileMustBeThere() {
+  void rejectsAMissingFile() {
     Path missing = folder.resolve("missing.pem");
 
     assertThatThrownBy(() -> Tls.builder().trust(missing))
@@ -52,7 +52,7 @@ class TlsSettingsTest {
         "no PEM at all",
         "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"
       })
-  void trustMustHoldACertificate(String content) throws IOException {
+  void rejectsATrustFileWithoutACertificate(String content) throws IOException {
     Path file = file(content);
 
     assertThatThrownBy(() -> Tls.builder().trust(file))
@@ -83,7 +83,7 @@ class TlsSettingsTest {
   }
 
   @Test
-  void aKeyIsNoCertificateAndNoCertificateIsAKey() {
+  void rejectsAKeyGivenAsACertificateAndViceVersa() {
     assertThatThrownBy(() -> Tls.builder().identity(client.key(), client.key()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(
@@ -95,7 +95,7 @@ class TlsSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"RSA PRIVATE KEY", "EC PRIVATE KEY"})
-  void aDamagedKeyOfTheOlderFormsIsRefusedWithoutShowingIt(String form) throws IOException {
+  void rejectsADamagedLegacyRsaOrEcKeyWithoutShowingIt(String form) throws IOException {
     Path key = file("-----BEGIN " + form + "-----\nc2VjcmV0\n-----END " + form + "-----\n");
 
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), key))
@@ -117,7 +117,7 @@ class TlsSettingsTest {
   }
 
   @Test
-  void aServerNameIsNotBlank() {
+  void rejectsABlankServerName() {
     assertThatThrownBy(() -> Tls.builder().serverName(" "))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
@@ -148,7 +148,7 @@ class TlsSettingsTest {
   }
 
   @Test
-  void aContextOfTheJdkExcludesTrustAndIdentityBesideIt() throws Exception {
+  void anSslContextCannotBeCombinedWithTrustOrIdentity() throws Exception {
     SSLContext context = SSLContext.getDefault();
 
     assertThatThrownBy(() -> Tls.builder().sslContext(context).trust(CERTIFICATES.ca()).build())

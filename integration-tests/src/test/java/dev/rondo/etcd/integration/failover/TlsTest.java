@@ -156,7 +156,7 @@ class TlsTest {
   }
 
   @Test
-  void everyMemberIsVerifiedUnderItsOwnNameAndTakesItsShare() {
+  void everyMemberIsVerifiedUnderItsOwnNameAndGetsAnEqualShareOfCalls() {
     try (Etcd client =
         Etcd.builder()
             .endpoints(cluster.endpoints())
@@ -175,7 +175,7 @@ class TlsTest {
   }
 
   @Test
-  void callsGoOnWithoutTheFirstEndpointOfTheList() {
+  void callsSucceedWhileTheFirstEndpointIsDown() {
     EtcdMember first = cluster.followers().get(0);
     List<EtcdMember> others = cluster.members().stream().filter(member -> member != first).toList();
     List<String> urls = new ArrayList<>(List.of(first.endpoint()));
@@ -212,7 +212,7 @@ class TlsTest {
   }
 
   @Test
-  void aMemberUnderAnotherNameIsNeverUsedAndNamedWithTheReason() {
+  void aMemberWithAHostNameMismatchIsNeverUsedAndTheReasonIsReported() {
     List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
     try (EtcdCluster wrong =
             backend
@@ -250,7 +250,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void oneNameMayBeFixedForAllMembers() {
+  void serverNameOverridesTheVerifiedNameForAllMembers() {
     CertificateFiles shared = certificates.dns("etcd.test");
     try (EtcdCluster alike =
             backend
@@ -278,7 +278,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void whoShowsNoCertificateIsRefusedWhereOneIsRequired() {
+  void aClientWithoutACertificateIsRejectedIfMutualTlsIsRequired() {
     CertificateFiles files = certificates.client();
     Tls known =
         Tls.builder().trust(certificates.ca()).identity(files.certificate(), files.key()).build();
@@ -329,7 +329,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void anExpiredClientCertificateIsRefusedAndSaid() {
+  void anExpiredClientCertificateIsRejectedWithTheReason() {
     assertRefused(
         certificates.expiredClient(),
         "BAD_CERTIFICATE|CERTIFICATE_EXPIRED",
@@ -338,7 +338,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void aClientCertificateThatIsNotYetValidIsRefusedAndSaid() {
+  void aNotYetValidClientCertificateIsRejectedWithTheReason() {
     assertRefused(
         certificates.futureClient(),
         "BAD_CERTIFICATE|CERTIFICATE_EXPIRED",
@@ -347,7 +347,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void aClientCertificateOfAForeignCaIsRefusedAndSaid() {
+  void aClientCertificateFromAnUnknownCaIsRejectedWithTheReason() {
     try (Certificates others = Certificates.create()) {
       assertRefused(
           others.client("foreign"),
@@ -358,7 +358,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void anExpiredCertificateOfAMemberIsRefusedAndSaid() {
+  void anExpiredServerCertificateIsRejectedWithTheReason() {
     try (EtcdCluster expired =
             backend
                 .cluster()
@@ -379,7 +379,7 @@ class TlsTest {
 
   @Test
   @Measured
-  void httpsAloneDoesNotTrustAPrivateCaAndSaysSo() {
+  void httpsWithoutTlsSettingsRejectsAPrivateCaWithTheReason() {
     try (Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       assertThat(List.of(refusal(client), refusedCall(client)))
           .allSatisfy(
@@ -420,7 +420,7 @@ class TlsTest {
 
   @Test
   @FullRun.Programs
-  void httpsAloneMeansTheTrustStoreOfTheJvm(@TempDir Path folder) throws Exception {
+  void httpsWithoutTlsSettingsUsesTheJvmTrustStore(@TempDir Path folder) throws Exception {
     Path store = folder.resolve("trust.p12");
     KeyStore trust = KeyStore.getInstance("PKCS12");
     trust.load(null, null);

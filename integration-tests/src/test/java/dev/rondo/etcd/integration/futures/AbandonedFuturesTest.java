@@ -87,7 +87,7 @@ class AbandonedFuturesTest {
   }
 
   @Test
-  void everyAsynchronousMethodHasACase() throws Exception {
+  void everyAsynchronousMethodHasATestCase() throws Exception {
     List<MethodCase> cases = MethodCase.all();
 
     assertThat(AsyncMethods.all())
@@ -119,7 +119,7 @@ class AbandonedFuturesTest {
   @ParameterizedTest
   @MethodSource("calls")
   @FullRun.Scenarios
-  void nothingStaysHeldForNobody(Method method, MethodCase given) throws Exception {
+  void anAbandonedFutureLeaksNoResources(Method method, MethodCase given) throws Exception {
     try (MethodCaller caller = new MethodCaller(cluster.member(0), folder)) {
       Supplier<?> receivers = given.receivers().apply(caller);
       Held before = soon().until(() -> held(caller), held -> held.calls().equals(caller.streams));
@@ -164,7 +164,7 @@ class AbandonedFuturesTest {
   }
 
   @Test
-  void anAdditionThatTimesOutBeforeItIsSentIsNotMade() {
+  void aCounterAdditionThatTimesOutBeforeItIsSentIsNotApplied() {
     try (MethodCaller caller = new MethodCaller(cluster.member(0), folder)) {
       Counter counter = caller.etcd.coordination().counter("sum");
       caller.handOvers.stopAll();

@@ -54,7 +54,7 @@ class ObservedMethodsTest {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void isOneCallThatEndsBeforeItsCallbackRunsInTheCallersContext(
+  void isObservedAsOneCallThatEndsBeforeCallbacksRunInTheCallersContext(
       Method method, MethodCase given, @TempDir Path folder) throws Exception {
     try (MethodCaller caller = new MethodCaller(cluster.member(0), folder)) {
       Object receiver = given.receivers().apply(caller).get();

@@ -40,7 +40,7 @@ class JetcdBehaviourTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void rondoBehavesAlikeButForTheListedDifferences(EtcdBackend backend) throws Exception {
+  void rondoBehavesLikeJetcdExceptForTheListedDifferences(EtcdBackend backend) throws Exception {
     assertThat(behaviour(backend, JetcdJars.overRondo()))
         .containsExactlyElementsOf(recorded("Rondo"));
   }
@@ -93,7 +93,7 @@ class JetcdBehaviourTest {
   }
 
   @Test
-  void theProgramsOfThePagePrintTheSame() throws Exception {
+  void bothProgramsInTheMigrationGuidePrintTheSameResult() throws Exception {
     List<String> sources = new ManualPage(Path.of("../docs/coming-from-jetcd.md")).blocks("java");
     assertThat(sources).hasSize(2);
     try (EtcdCluster cluster = EtcdBackend.companion().cluster().start()) {

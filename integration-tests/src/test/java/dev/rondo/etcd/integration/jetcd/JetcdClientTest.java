@@ -103,7 +103,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void aClientOverEtcdSharesItsKeysAndLeavesItOpen() {
+  void aJetcdClientWrappingARondoClientSeesItsKeysAndDoesNotCloseIt() {
     try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       Client client = RondoJetcd.over(etcd, bytes("old/"));
       Recorder<WatchResponse> seen = watch(client, KEY);
@@ -157,7 +157,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void aSlowListenerGetsItsBacklogThoughThatIsCompacted() {
+  void aSlowListenerReceivesItsWholeBacklogDespiteACompaction() {
     int txns = 120; // of 100 keys each, which is more than a watch of Rondo buffers by default
     Semaphore arrived = new Semaphore(0);
     CompletableFuture<Void> isFree = new CompletableFuture<>();
@@ -200,7 +200,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void progressIsToldOnRequest() {
+  void requestProgressDeliversAProgressNotification() {
     assumeVersion(EtcdBackend.any().version().isAtLeast(3, 5), "3.5 or newer");
     try (Client client = builder().build()) {
       BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
@@ -221,7 +221,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void aWriteWhoseResponseIsLostSaysSoAndIsRetriedOnlyOnRequest() {
+  void aLostWriteResponseGivesAnUnknownOutcomeUnlessAutoRetryIsSet() {
     AtomicBoolean isLost = new AtomicBoolean(true);
     ByteSequence key = bytes("lost");
     try (Client client =
@@ -258,7 +258,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void withOneSystemPropertyConcurrentCallsAreBatched() {
+  void theBatchingSystemPropertyBatchesConcurrentCalls() {
     RequestCounter batches =
         RequestCounter.ofMessages(
             message ->
@@ -296,7 +296,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void withOneSystemPropertyWritesOutlastLostResponses() {
+  void theExactlyOnceSystemPropertyLetsWritesSurviveLostResponses() {
     AtomicInteger txns = new AtomicInteger();
     var losing =
         new LostResponses(method -> method.equals("Txn") && txns.incrementAndGet() % 2 == 1);
@@ -347,7 +347,7 @@ class JetcdClientTest {
   }
 
   @Test
-  void aCallOutlastsAWaitThatTimesOutOrIsInterrupted() throws Exception {
+  void aCallContinuesAfterFutureGetTimesOutOrIsInterrupted() throws Exception {
     cluster.member(0).proxy().refuse();
     try (Client client = builder().build()) {
       CompletableFuture<PutResponse> put = client.getKVClient().put(KEY, KEY);
@@ -378,7 +378,7 @@ class JetcdClientTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void aMissingPermissionIsNamedByTheLastCause(EtcdBackend backend) {
+  void theRootCauseReportsTheMissingPermission(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
         Etcd etcd = guarded.alice();
         Client client = RondoJetcd.over(etcd)) {

@@ -107,7 +107,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void oneHoldsAtATimeWhileConnectionsBreak() throws Exception {
+  void theLockHasOneHolderAtATimeWhileConnectionsBreak() throws Exception {
     AtomicInteger holders = new AtomicInteger();
     List<Callable<Void>> contenders =
         Stream.generate(this::lease)
@@ -142,7 +142,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void candidatesAndObserversOutlastTheirConnections() throws Exception {
+  void candidatesAndObserversSurviveBrokenConnections() throws Exception {
     Election elections = client.getElectionClient();
     Recorder<LeaderResponse> leaders = Recorder.observing(elections, lock);
     LeaderKey first = elections.campaign(lock, lease(), ByteSequence.EMPTY).get().getLeader();
@@ -159,7 +159,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void itExcludesTheLockOfRondo() throws Exception {
+  void aJetcdLockAndARondoLockExcludeEachOther() throws Exception {
     CompletableFuture<LockResponse> waiting;
     try (HeldLock held = holdByRondo()) {
       waiting = client.getLockClient().lock(lock, lease());
@@ -172,7 +172,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void itExcludesEtcdctl() throws Exception {
+  void aJetcdLockBlocksEtcdctlLock() throws Exception {
     Etcdctl etcdctl = shared.backend().etcdctl();
     List<String> command =
         List.of("--endpoints", shared.cluster().endpoints().get(0), "lock", name, "true");
@@ -214,7 +214,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void callsWithOneLeaseDoNotTakeEachOthersKey() throws Exception {
+  void overlappingCallsWithTheSameLeaseDoNotDeleteEachOthersLockKey() throws Exception {
     Lock locks = client.getLockClient();
     long lease = lease();
     for (int round = 0; round < 10; round++) {
@@ -278,7 +278,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void noTimerKeepsAClosedClient() {
+  void aClosedClientCanBeGarbageCollectedAfterALostResponse() {
     WeakReference<?> ofTheProgram = lockWithALostResponseAndClose();
 
     await()
@@ -302,7 +302,7 @@ class JetcdLockTest {
   }
 
   @Test
-  void aClosedClientLeavesTheKeyOfItsSuccessorAlone() throws Exception {
+  void aClosedClientDoesNotDeleteTheNextHoldersLockKey() throws Exception {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     var losing = new LostResponses(method -> method.equals("Txn") && isFirst.getAndSet(false));
     long lease = lease();

@@ -83,7 +83,7 @@ class JetcdOutageTest {
   }
 
   @Test
-  void callsOutlastAStallOfTheOnlyMember() {
+  void callsSurviveAFreezeOfTheOnlyMember() {
     try (EtcdCluster cluster = etcd().start();
         Client client = builder(cluster).retryMaxDuration(Duration.ofMillis(1_500)).build()) {
       KV kv = client.getKVClient();
@@ -165,7 +165,7 @@ class JetcdOutageTest {
   }
 
   @Test
-  void callsEndIfTheMembersHaveNoLeaderForLong() {
+  void callsFailAfterMoreThanThirtySecondsWithoutALeader() {
     try (EtcdCluster cluster = etcd().members(3).start();
         Client client = builder(cluster).build()) {
       KV kv = client.getKVClient();
@@ -202,7 +202,7 @@ class JetcdOutageTest {
   }
 
   @Test
-  void aLeaseThatIsNotRenewedInTimeEndsWithBothCallbacks() {
+  void aKeepAliveThatCannotRenewInTimeCallsOnErrorAndThenOnCompleted() {
     try (EtcdCluster cluster = etcd().start();
         Client client = builder(cluster).build()) {
       Recorder<LeaseKeepAliveResponse> renewals = new Recorder<>();
@@ -235,7 +235,7 @@ class JetcdOutageTest {
   }
 
   @Test
-  void aCancelledLockLeavesTheQueueAtARevisionThatWasHeldBeforeARestore(@TempDir Path folder)
+  void aCancelledLockIsCleanedUpEvenIfItReusesARevisionFromBeforeARestore(@TempDir Path folder)
       throws IOException {
     AtomicBoolean isLosing = new AtomicBoolean();
     var losing = new LostResponses(method -> method.equals("Txn") && isLosing.get());
@@ -266,7 +266,7 @@ class JetcdOutageTest {
 
   @ParameterizedTest(name = "another endpoint stays away: {0}")
   @ValueSource(booleans = {false, true})
-  void aClientGoesOnWithARestoredCluster(boolean hasOther, @TempDir Path folder)
+  void aClientAcceptsARestoredClusterWithANewId(boolean hasOther, @TempDir Path folder)
       throws IOException {
     try (EtcdCluster cluster = etcd().start();
         ScriptedServer other = stopped();

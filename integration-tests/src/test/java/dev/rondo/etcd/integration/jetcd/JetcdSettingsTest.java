@@ -143,7 +143,7 @@ class JetcdSettingsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void headersAndInterceptorsGoWithTheirCalls(EtcdBackend backend) throws Exception {
+  void authHeadersAndAuthInterceptorsApplyOnlyToLogins(EtcdBackend backend) throws Exception {
     SentHeaders all = new SentHeaders();
     SentHeaders logins = new SentHeaders();
     try (Guarded guarded = Guarded.start(backend);

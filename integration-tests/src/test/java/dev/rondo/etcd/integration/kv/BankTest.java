@@ -63,7 +63,7 @@ class BankTest {
   }
 
   @Test
-  void eachTransferIsMadeOnceAndNobodySeesAnotherSum() {
+  void appliesEachTransferOnceAndKeepsTheTotalConstantUnderFaults() {
     Random random = new Random(1);
     List<Runnable> clients = new ArrayList<>(List.of(this::audit));
     for (int i = 0; i < CLIENTS; i++) {

@@ -86,7 +86,7 @@ class ConcurrentScanTest {
   }
 
   @Test
-  void aScanIsOfOneRevisionWhateverIsWrittenMeanwhile() {
+  void aScanReadsOneRevisionDespiteConcurrentWrites() {
     Map<Bytes, Bytes> loaded = load(MANY);
     Map<Bytes, Bytes> scanned = new LinkedHashMap<>();
 
@@ -113,7 +113,7 @@ class ConcurrentScanTest {
   }
 
   @Test
-  void aScanHoldsNoMoreThanAPage() {
+  void aScanFetchesSmallPagesAndRetainsOnlyTheFirst() {
     load(20_000);
     try (Etcd small =
         Etcd.builder().endpoints(etcd.cluster().endpoints()).maxResponseBytes(100_000).build()) {
@@ -152,7 +152,7 @@ class ConcurrentScanTest {
   }
 
   @Test
-  void pagesFollowEachOtherWithoutBlocking() {
+  void anAsyncScanReturnsAllKeysPageByPage() {
     load(5_000);
     Revision revision = kv.delete(key(0)).header().revision();
     List<Bytes> keys = new ArrayList<>();
@@ -169,7 +169,7 @@ class ConcurrentScanTest {
   }
 
   @Test
-  void aScanEndsWhereItsRevisionIsCompacted() {
+  void aScanFailsIfItsRevisionIsCompacted() {
     load(5_000);
     Scan scan = kv.scan(range());
     kv.compact(kv.put(key(1), Bytes.EMPTY).header().revision());

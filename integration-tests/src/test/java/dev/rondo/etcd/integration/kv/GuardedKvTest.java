@@ -42,7 +42,7 @@ class GuardedKvTest {
   }
 
   @Test
-  void allWritesReturnWhatTheyReturnWithoutGuards() {
+  void guardedWritesReturnTheSameResultsAsUnguardedWrites() {
     guarded.put("a", "1");
 
     assertThat(guarded.put("a", "2", put -> put.prevKv()).previous().orElseThrow().value().utf8())
@@ -90,7 +90,7 @@ class GuardedKvTest {
   }
 
   @Test
-  void guardsAddUpAndKeepTheirNamespace() {
+  void guardsAccumulateAndKeepTheirNamespace() {
     KvClient both =
         guarded.namespace("inner/").guardedBy(Compare.missing("closed")).namespace("most/");
     both.put("a", "1");
@@ -114,7 +114,7 @@ class GuardedKvTest {
 
   @ParameterizedTest
   @CsvSource({"64, 64", "64, 65", "70, 70", "127, 127", "127, 1", "1, 127"})
-  void eachBranchHasItsOwnLimitAndIsGuarded(int puts, int deletes) {
+  void eachTransactionBranchIsGuardedAndHasItsOwnOperationLimit(int puts, int deletes) {
     Txn toggle = Txn.when(Compare.missing("k0")).then(puts(puts)).orElse(deletes(deletes));
 
     assertRefusedToOthers(toggle);
@@ -164,7 +164,7 @@ class GuardedKvTest {
   }
 
   @Test
-  void aLargeTransactionMayNotWriteAKeyTwiceEither() {
+  void rejectsALargeGuardedTransactionThatWritesAKeyTwice() {
     Txn large = Txn.when(comparisons(1)).then(puts(70)).orElse(puts(70));
 
     assertThat(refusal(guarded, large.then(Op.delete("k0")))).isEqualTo(Code.DUPLICATE_KEY);

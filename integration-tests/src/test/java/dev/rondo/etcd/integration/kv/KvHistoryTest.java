@@ -81,7 +81,7 @@ class KvHistoryTest {
   @FullRun.Scenarios
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("plainSeeds")
-  void ofPlainCallsUnderRandomFaults(int seed) {
+  void plainCallsAreLinearizableUnderRandomFaults(int seed) {
     EtcdCluster cluster = rig.start(rig.members().partitionable());
     List<Etcd> clients = new ArrayList<>(Collections.nCopies(3, rig.connect()));
     cluster.members().forEach(member -> clients.add(rig.connect(member)));
@@ -100,7 +100,7 @@ class KvHistoryTest {
 
   @ParameterizedTest(name = "seed {0}, {1}")
   @MethodSource("exactlyOnceSeeds")
-  void ofExactlyOnceCallsOfWhichNoneFails(int seed, Disturbance disturbance) {
+  void exactlyOnceCallsAllSucceedAndAreLinearizableUnderFaults(int seed, Disturbance disturbance) {
     rig.start(PARTITIONABLE, QUICK_ELECTIONS);
     List<KvClient> kvs = Disturbance.survivors(rig, rig.newPrefix(), CLIENTS);
     Random random = new Random(seed);
@@ -117,7 +117,7 @@ class KvHistoryTest {
   @FullRun.Scenarios
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("batchingSeeds")
-  void ofBatchedPlainCallsUnderRandomFaults(int seed) {
+  void batchedPlainCallsAreLinearizableUnderRandomFaults(int seed) {
     List<KvClient> kvs = startBatching();
     Random random = new Random(seed);
     var history = new RandomHistory(kvs.get(0), random);
@@ -134,7 +134,7 @@ class KvHistoryTest {
   @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("batchingDisturbances")
-  void ofBatchedExactlyOnceCallsOfWhichNoneFails(Disturbance disturbance) {
+  void batchedExactlyOnceCallsAllSucceedAndAreLinearizableUnderFaults(Disturbance disturbance) {
     List<KvClient> kvs = startBatching();
     Random random = new Random(disturbance.name().hashCode());
     var history = new RandomHistory(kvs.get(0), random);

@@ -53,7 +53,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void compactingForgetsWhatCameBefore() {
+  void compactionMakesEarlierRevisionsUnreadable() {
     Revision first = kv.put(key, "1").header().revision();
     Revision second = kv.put(key, "2").header().revision();
     kv.put(key, "3");
@@ -71,7 +71,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void compactingTwiceIsRefused() {
+  void rejectsCompactingTheSameRevisionTwice() {
     Revision revision = kv.put(key, "1").header().revision();
     kv.compact(revision, compact -> compact.physical());
 
@@ -83,7 +83,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void theFutureIsNeitherReadNorCompacted() {
+  void rejectsReadingOrCompactingAFutureRevision() {
     Revision future = Revision.of(kv.put(key, "1").header().revision().value() + 1000);
 
     EtcdException compacting = catchThrowableOfType(EtcdException.class, () -> kv.compact(future));
@@ -94,7 +94,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void noRevisionCannotBeCompacted() {
+  void rejectsCompactingRevisionZero() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("revision must be at least 1, but was 0");
@@ -118,7 +118,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void aFullStoreIsReadAndDeletedFromAndNotWrittenTo() {
+  void aFullStoreAllowsReadsAndDeletesButRejectsPuts() {
     try (EtcdCluster cluster = etcd.backend().cluster().quota(4 * MEBIBYTE).start();
         Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KvClient full = client.kv();
@@ -152,7 +152,7 @@ class KvLimitsTest {
 
   /** Requests that pass etcd's first check of the quota together are applied, and fail. */
   @Test
-  void writesThatFillTheStoreTogetherMayExistAndLeaveNoLease() {
+  void atTheQuotaFailedPutsThatExistReportUnknownOutcomeAndFailedGrantsLeakNoLease() {
     var builder = etcd.backend().cluster().quota(MEBIBYTE);
     if (etcd.backend().isReal()) {
       builder.flag("--backend-batch-limit=1"); // etcd sees the size of its store after each write
@@ -185,7 +185,7 @@ class KvLimitsTest {
 
   /** Before etcd 3.7, the other members of a cluster skip the get and apply the put. */
   @Test
-  void aTransactionThatFailsForItsGetMayHaveWritten() {
+  void aWriteTransactionThatReadsAnUnavailableRevisionHasAnUnknownOutcome() {
     Revision compacted = kv.put(key, "1").header().revision();
     kv.compact(kv.put(key, "2").header().revision());
 

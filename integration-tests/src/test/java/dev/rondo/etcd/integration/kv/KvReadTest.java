@@ -69,7 +69,7 @@ class KvReadTest {
   }
 
   @Test
-  void aKeyHasItsRevisionsAndItsVersion() {
+  void getReturnsTheCreateRevisionModRevisionAndVersion() {
     Revision created = put("a", "1");
     Revision changed = put("a", "2");
 
@@ -82,14 +82,14 @@ class KvReadTest {
   }
 
   @Test
-  void thereIsNothingUnderAKeyThatWasNeverWritten() {
+  void getReturnsNothingForAMissingKey() {
     assertThat(kv.get(prefix + "a")).isEmpty();
     assertThat(kv.get(all()).kvs()).isEmpty();
     assertThat(kv.get(all()).count()).isZero();
   }
 
   @Test
-  void theHeaderTellsWhoAnsweredAndWhen() {
+  void theHeaderHasTheMemberClusterRaftTermAndRevision() {
     Revision written = put("a", "1");
 
     RangeResult result = kv.get(all());
@@ -101,7 +101,7 @@ class KvReadTest {
   }
 
   @Test
-  void aRangeIsOneKeyAPrefixAnIntervalOrEverythingFromAKeyOn() {
+  void readsSingleKeyPrefixIntervalAndOpenEndedRanges() {
     for (String name : List.of("a", "ab", "b", "c")) {
       put(name, name);
     }
@@ -114,7 +114,7 @@ class KvReadTest {
   }
 
   @Test
-  void allMeansEveryKeyThereIs() {
+  void theFullRangeIncludesTheLowestAndHighestKeys() {
     Bytes first = Bytes.of((byte) 0);
     Bytes last = Bytes.of((byte) 0xff, (byte) 0xff);
     kv.put(first, Bytes.EMPTY);
@@ -143,7 +143,7 @@ class KvReadTest {
   }
 
   @Test
-  void aLimitCutsTheAnswerAndNotTheCount() {
+  void aLimitTruncatesTheKeysButNotTheCount() {
     for (String name : List.of("a", "b", "c")) {
       put(name, name);
     }
@@ -159,7 +159,7 @@ class KvReadTest {
   }
 
   @Test
-  void aRevisionIsReadAsItWas() {
+  void readsKeysAsOfAPastRevision() {
     put("a", "1");
     Revision before = put("b", "1");
     put("a", "2");
@@ -176,7 +176,7 @@ class KvReadTest {
   /** Sorts three keys that have a different order by each target. */
   @ParameterizedTest
   @CsvSource({"KEY, abc", "CREATE, bca", "MOD, cab", "VERSION, cba", "VALUE, acb"})
-  void anAnswerIsSortedByAnyTargetInEitherOrder(SortTarget target, String order) {
+  void sortsResultsByAnyTargetInEitherOrder(SortTarget target, String order) {
     put("b", "x");
     put("c", "2");
     put("a", "x");
@@ -229,7 +229,7 @@ class KvReadTest {
   }
 
   @Test
-  void boundsOfRevisionsLeaveOutKeysAndNotTheirCount() {
+  void revisionFiltersExcludeKeysButDoNotChangeTheCount() {
     Revision first = put("a", "1");
     Revision second = put("b", "1");
     Revision third = put("c", "1");
@@ -271,7 +271,7 @@ class KvReadTest {
   }
 
   @Test
-  void anAnswerMayBeLargerThanAnyRequest() {
+  void aResponseMayExceedTheRequestSizeLimit() {
     Bytes mebibyte = Bytes.of(new byte[1 << 20]);
     for (int i = 0; i < 6; i++) {
       kv.put(Bytes.utf8(prefix + i), mebibyte);
@@ -283,7 +283,7 @@ class KvReadTest {
   }
 
   @Test
-  void anAnswerLargerThanTheClientTakesIsRefused() {
+  void rejectsAResponseLargerThanMaxResponseBytes() {
     try (Etcd small =
         Etcd.builder().endpoints(etcd.cluster().endpoints()).maxResponseBytes(1000).build()) {
       put("a", "x".repeat(2000));
@@ -297,7 +297,7 @@ class KvReadTest {
   }
 
   @Test
-  void theAsyncClientFindsTheSame() {
+  void asyncReadsReturnTheSameResultsAsBlockingReads() {
     put("a", "1");
     put("b", "2");
 
@@ -307,7 +307,7 @@ class KvReadTest {
   }
 
   @Test
-  void aWatchContinuesAReadOfAMissingKey() {
+  void aWatchCanStartFromTheRevisionAtWhichAKeyWasReadAsMissing() {
     Revision before = put("other", "1");
     GetResult missing = kv.getWithHeader(prefix + "a");
     Revision created = put("a", "1");

@@ -90,7 +90,7 @@ class KvTxnTest {
   }
 
   @Test
-  void theResultsInsideHaveTheHeaderOfTheWhole() {
+  void operationResultsCarryTheTransactionHeader() {
     TxnResult done = kv.txn(Txn.of(put(a, "1"), get(a)));
 
     assertThat(done.header().memberId().value()).isEqualTo(etcd.cluster().member(0).id());
@@ -99,7 +99,7 @@ class KvTxnTest {
   }
 
   @Test
-  void theOtherBranchIsDoneWhereAConditionFails() {
+  void runsTheElseBranchIfAComparisonFails() {
     kv.put(a, "1");
 
     TxnResult done =
@@ -120,7 +120,7 @@ class KvTxnTest {
   }
 
   @Test
-  void everyRelationOfEverythingThatAKeyHasIsCompared() {
+  void comparesEveryKeyFieldWithEveryRelation() {
     LeaseId lease = etcd.leases().grant(Duration.ofMinutes(10)).id();
     Revision created = kv.put(a, "1").header().revision();
     kv.put(a, "2");
@@ -155,7 +155,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aKeyThatDoesNotExistHasZerosAndNoValue() {
+  void aMissingKeyComparesAsZeroAndFailsEveryValueComparison() {
     assertThat(holds(missing(a))).isTrue();
     assertThat(holds(exists(a))).isFalse();
     assertThat(holds(version(a).isEqualTo(0))).isTrue();
@@ -168,7 +168,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aComparisonOverARangeHoldsForEveryKey() {
+  void aRangeComparisonSucceedsOnlyIfItHoldsForEveryKey() {
     kv.put(a, "1");
     kv.put(b, "1");
     kv.put(b, "1");
@@ -182,7 +182,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aComparisonOverNoKeysIsMadeAsForOneThatDoesNotExist() {
+  void anEmptyRangeComparesLikeAMissingKey() {
     KeyRange range = KeyRange.prefix(prefix);
 
     assertThat(holds(missing(range))).isTrue();
@@ -192,7 +192,7 @@ class KvTxnTest {
   }
 
   @Test
-  void comparisonsAloneAreAnswered() {
+  void evaluatesATransactionThatHasOnlyComparisons() {
     kv.put(a, "1");
 
     assertThat(kv.txn(Txn.when(exists(a))).succeeded()).isTrue();
@@ -200,7 +200,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aTransactionInsideAnotherTakesItsOwnBranch() {
+  void aNestedTransactionChoosesItsOwnBranch() {
     kv.put(a, "1");
     Txn inner = Txn.when(value(a).isEqualTo("0")).then(put(b, "then")).orElse(get(a), put(b, "2"));
 
@@ -217,7 +217,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aTransactionInsideAnotherComparesTheStoreAsItWasBefore() {
+  void nestedComparisonsDoNotSeeWritesOfTheOuterTransaction() {
     Txn inner = Txn.when(missing(a)).then(put(b, "missing")).orElse(put(b, "there"));
 
     kv.txn(Txn.of(put(a, "1"), Op.txn(inner)));
@@ -226,7 +226,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aTransactionThatOnlyReadsMayReadThePast() {
+  void aReadOnlyTransactionCanReadPastRevisions() {
     Revision before = kv.put(a, "1").header().revision();
     kv.put(a, "2");
 
@@ -238,7 +238,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aKeyIsWrittenOnceAtMost() {
+  void rejectsATransactionThatWritesAKeyTwice() {
     EtcdException twice =
         catchThrowableOfType(EtcdException.class, () -> kv.txn(Txn.of(put(a, "1"), put(a, "2"))));
     EtcdException putAndDelete =
@@ -254,7 +254,7 @@ class KvTxnTest {
   }
 
   @Test
-  void aTransactionHasALargestNumberOfOperations() {
+  void rejectsATransactionWithMoreThan128Operations() {
     TxnResult most = kv.txn(Txn.of(puts(128)));
     EtcdException failure =
         catchThrowableOfType(EtcdException.class, () -> kv.txn(Txn.of(puts(129))));
@@ -290,7 +290,7 @@ class KvTxnTest {
   }
 
   @Test
-  void theAsyncClientDoesTheSame() {
+  void theAsyncClientRunsTransactions() {
     TxnResult done = kv.async().txn(Txn.when(missing(a)).then(put(a, "1"))).join();
 
     assertThat(done.succeeded()).isTrue();

@@ -53,7 +53,7 @@ class KvWriteTest {
   }
 
   @Test
-  void aPutIsMadeAtTheRevisionThatItReturns() {
+  void putReturnsTheRevisionOfItsWrite() {
     PutResult first = kv.put(key, "1");
     PutResult second = kv.put(key, "2");
 
@@ -62,7 +62,7 @@ class KvWriteTest {
   }
 
   @Test
-  void prevKvReturnsTheKeyAsItWas() {
+  void prevKvReturnsThePreviousKeyValue() {
     PutResult first = kv.put(key, "1", put -> put.prevKv());
     KeyValue before = found();
 
@@ -75,7 +75,7 @@ class KvWriteTest {
   }
 
   @Test
-  void aKeyGoesWithItsLease() {
+  void revokingALeaseDeletesItsKey() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1", put -> put.lease(lease));
     assertThat(found().lease()).isEqualTo(lease);
@@ -98,7 +98,7 @@ class KvWriteTest {
   }
 
   @Test
-  void ignoreValueChangesTheLeaseAlone() {
+  void ignoreValueChangesOnlyTheLease() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1");
 
@@ -110,7 +110,7 @@ class KvWriteTest {
   }
 
   @Test
-  void ignoreLeaseChangesTheValueAlone() {
+  void ignoreLeaseChangesOnlyTheValue() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1", put -> put.lease(lease));
 
@@ -121,7 +121,7 @@ class KvWriteTest {
   }
 
   @Test
-  void thereIsNothingToKeepOfAKeyThatDoesNotExist() {
+  void ignoreValueAndIgnoreLeaseFailForAMissingKey() {
     EtcdException noValue =
         catchThrowableOfType(EtcdException.class, () -> kv.put(key, "", put -> put.ignoreValue()));
     EtcdException noLease =
@@ -161,7 +161,7 @@ class KvWriteTest {
   }
 
   @Test
-  void aDeleteTellsHowManyKeysWent() {
+  void deleteReturnsTheNumberOfDeletedKeys() {
     kv.put(key, "1");
 
     DeleteResult first = kv.delete(key);
@@ -175,7 +175,7 @@ class KvWriteTest {
   }
 
   @Test
-  void aRangeIsDeletedAtOnceAndReturnedOnRequest() {
+  void aRangeDeleteWithPrevKvReturnsTheDeletedKeys() {
     kv.put(key + "1", "x");
     kv.put(key + "2", "y");
     kv.put(key + "3", "z");
@@ -191,7 +191,7 @@ class KvWriteTest {
   }
 
   @Test
-  void aKeyThatIsMadeAgainBeginsAgain() {
+  void aRecreatedKeyHasVersionOneAndANewCreateRevision() {
     kv.put(key, "1");
     kv.put(key, "2");
     kv.delete(key);
@@ -255,7 +255,7 @@ class KvWriteTest {
   }
 
   @Test
-  void ofTwoThatPutIfAbsentOneWinsAndTheOtherSeesIt() {
+  void oneOfTwoConcurrentPutIfAbsentCallsWinsAndTheLoserSeesItsValue() {
     for (int round = 0; round < 50; round++) {
       String contested = key + round;
 
@@ -270,7 +270,7 @@ class KvWriteTest {
   }
 
   @Test
-  void compareAndSetWritesOverTheExpectedValueAlone() {
+  void compareAndSetWritesOnlyIfTheValueMatches() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1", put -> put.lease(lease));
 
@@ -286,7 +286,7 @@ class KvWriteTest {
   }
 
   @Test
-  void compareAndSetWritesOverTheExpectedRevisionAlone() {
+  void compareAndSetWritesOnlyIfTheRevisionMatches() {
     Revision first = kv.put(key, "1").header().revision();
     Revision second = kv.put(key, "1").header().revision();
 
@@ -300,7 +300,7 @@ class KvWriteTest {
   }
 
   @Test
-  void compareAndSetKnowsKeysThatDoNotExist() {
+  void compareAndSetCreatesAMissingKeyOnlyIfItExpectsRevisionNone() {
     ConditionalPutResult anyValue = kv.compareAndSet(key, "", "1");
     ConditionalPutResult someRevision = kv.compareAndSet(key, Revision.of(1), "1");
     ConditionalPutResult none = kv.compareAndSet(key, Revision.NONE, "1");
@@ -313,7 +313,7 @@ class KvWriteTest {
   }
 
   @Test
-  void twoThatCountByCompareAndSetLoseNothing() {
+  void concurrentCompareAndSetIncrementsLoseNoUpdate() {
     kv.put(key, "0");
 
     CompletableFuture<Void> one = CompletableFuture.runAsync(() -> count(50));

@@ -124,7 +124,7 @@ class NamespaceIsolationTest {
   }
 
   @Test
-  void decidesAndDoesTransactionsOnItsOwnKeys() {
+  void transactionsCompareAndChangeOnlyKeysInTheNamespace() {
     var done =
         a.txn(
             Txn.when(
@@ -190,7 +190,7 @@ class NamespaceIsolationTest {
   }
 
   @Test
-  void readsItsOwnKeysWhenItsHistoryIsCompacted() {
+  void aWatchResyncAfterCompactionReadsOnlyKeysInTheNamespace() {
     Revision first = a.get("1").orElseThrow().modRevision();
     Revision last = outside.put(prefix + "c", "out").header().revision();
     a.compact(last);
@@ -216,7 +216,7 @@ class NamespaceIsolationTest {
   }
 
   @Test
-  void tellsItsOwnKeysOfALease() {
+  void timeToLiveListsOnlyLeaseKeysInTheNamespace() {
     LeaseId lease = inA.leases().grant(ofSeconds(60)).id();
     a.put("leased", "x", put -> put.lease(lease));
     b.put("leased", "x", put -> put.lease(lease));
@@ -239,7 +239,7 @@ class NamespaceIsolationTest {
   }
 
   @Test
-  void bindsItsOwnKeysToALeaseThatHealsItself() {
+  void aSelfHealingLeaseBindsAndRestoresKeysInTheNamespace() {
     try (var lease = inA.leases().selfHealing(ofSeconds(60))) {
       lease.bind("worker", "here");
       assertThat(a.get("worker").orElseThrow().lease()).isEqualTo(lease.id());
@@ -266,7 +266,7 @@ class NamespaceIsolationTest {
   }
 
   @Test
-  void aNamespaceInANamespaceIsAPartOfIt() {
+  void aNestedNamespaceAppendsItsPrefixToTheOuterPrefix() {
     var inner = a.namespace("inner/");
     var other = inA.namespace("other/").kv();
 
@@ -283,7 +283,7 @@ class NamespaceIsolationTest {
   }
 
   @Test
-  void theLastNamespaceOfAllHasNoEnd() {
+  void openEndedRangesWorkInANamespaceThatStartsWithTheHighestByte() {
     var last = outside.namespace(Bytes.of((byte) 0xff)).namespace(prefix);
 
     last.put("1", "x");

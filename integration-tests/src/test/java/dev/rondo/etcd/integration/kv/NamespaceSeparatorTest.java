@@ -52,7 +52,8 @@ class NamespaceSeparatorTest {
 
   @ParameterizedTest
   @MethodSource("operations")
-  void warnsOnceWithTheCallerAndWithoutThePrefix(Consumer<KvClient> operation, int warnings) {
+  void warnsOnceOfAMissingSeparatorAndLogsTheCallerButNotThePrefix(
+      Consumer<KvClient> operation, int warnings) {
     operation.accept(etcd.namespace("tenant-7").kv());
     operation.accept(etcd.kv().namespace("tenant-8"));
 

@@ -56,7 +56,7 @@ class NestedOperationsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void whatARoleForbidsIsRefused(EtcdBackend backend) {
+  void nestingDoesNotBypassPermissionChecks(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd alice =
@@ -99,7 +99,7 @@ class NestedOperationsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void theProxyOfEtcdServesNoOldValue(EtcdBackend backend) {
+  void theGrpcProxyServesNoStaleValueAfterANestedWrite(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
         GrpcProxy proxy = GrpcProxy.start(cluster);
         Etcd etcd = Etcd.builder().endpoints(proxy.endpoint()).build()) {
@@ -139,7 +139,7 @@ class NestedOperationsTest {
   }
 
   @Test
-  void conditionalPutsAndRepeatedKeysNeedNoFurtherCall() {
+  void conditionalPutsAndSameKeyBranchesTakeOneRequestEach() {
     RequestCounter calls = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
     try (EtcdCluster cluster = EtcdBackend.any().cluster().start();
         Etcd etcd =

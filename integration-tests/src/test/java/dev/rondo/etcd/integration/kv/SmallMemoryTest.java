@@ -56,7 +56,7 @@ class SmallMemoryTest {
 
   @ParameterizedTest
   @EnumSource
-  void fits(MemoryUse use) throws Exception {
+  void runsWithA64MbHeapAnd10MbOfDirectMemory(MemoryUse use) throws Exception {
     List<String> arguments =
         new ArrayList<>(
             List.of("-Xmx64m", "-XX:MaxDirectMemorySize=10M", "-XX:+ExitOnOutOfMemoryError"));

@@ -113,7 +113,7 @@ class SurroundingsHistoryTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.rondo.etcd.testing.run.Lengths#seeds")
-  void throughAProxyThatRepeatsCalls(long seed) {
+  void exactlyOnceCallsAreLinearizableThroughAProxyThatRepeatsRequests(long seed) {
     Random random = new Random(seed);
     RandomHistory history = new RandomHistory(direct, random);
     try (RepeatingProxy proxy = new RepeatingProxy(cluster.members())) {
@@ -129,7 +129,7 @@ class SurroundingsHistoryTest {
 
   @ParameterizedTest(name = "grpc_next_upstream {0}")
   @ValueSource(strings = {"off", "error timeout non_idempotent"})
-  void throughNginx(String nextUpstream) {
+  void exactlyOnceCallsAreLinearizableThroughNginx(String nextUpstream) {
     Random random = new Random(1);
     RandomHistory history = new RandomHistory(direct, random);
     try (Nginx nginx = Nginx.start(cluster, nextUpstream)) {
@@ -142,7 +142,7 @@ class SurroundingsHistoryTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.rondo.etcd.testing.run.Lengths#seeds")
-  void withATwinOfEachClient(long seed) {
+  void exactlyOnceCallsAreLinearizableWhenEachClientIsCloned(long seed) {
     RandomHistory history = new RandomHistory(direct, new Random(seed));
     try (RepeatingProxy proxy = new RepeatingProxy(cluster.members())) {
       repeatAtRandom(proxy, new Random(seed));
@@ -177,7 +177,7 @@ class SurroundingsHistoryTest {
    */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.rondo.etcd.testing.run.Lengths#seeds")
-  void acrossARestore(long seed, @TempDir Path folder) {
+  void exactlyOnceCallsAreLinearizableAcrossARestore(long seed, @TempDir Path folder) {
     Random random = new Random(seed);
     List<KvClient> kvs = clients(cluster.endpoints());
     RandomHistory before = new RandomHistory(direct, random);

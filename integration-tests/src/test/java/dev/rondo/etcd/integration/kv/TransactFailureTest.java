@@ -75,7 +75,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void whatTheCodeThrowsReachesTheCaller() {
+  void anExceptionFromTheCallbackReachesTheCallerAndNothingIsWritten() {
     var thrown = new ArithmeticException();
     Function<Transaction, Integer> code =
         writeAnd(
@@ -107,7 +107,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void aFailedGuardIsNoConflict() {
+  void aFailedGuardIsNotRetriedLikeAConflict() {
     KvClient guarded = kv.guardedBy(Compare.exists("owner"));
 
     Throwable failure = catchThrowable(() -> guarded.transact(this::write));
@@ -132,7 +132,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void aTransactionInsideAnotherIsIndependent() {
+  void aNestedTransactCommitsEvenIfTheOuterCallbackThrows() {
     assertThatThrownBy(
             () ->
                 kv.transact(
@@ -148,7 +148,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void cannotBeUsedLaterOrOnAnotherThread() {
+  void aTransactionCannotBeUsedAfterItsCallbackOrOnAnotherThread() {
     Transaction ended = kv.transact(tx -> tx);
     Throwable elsewhere =
         kv.transact(tx -> failureOf(CompletableFuture.runAsync(() -> tx.get("a"))));
@@ -232,7 +232,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void oneThreadOfTheApplicationIsEnough() {
+  void completesOnASingleThreadedApplicationExecutor() {
     ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "own"));
 
     CompletableFuture<String> thread =
@@ -256,7 +256,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void exactlyOnceFindsTheConflictInALostResponse() {
+  void exactlyOnceDetectsAConflictEvenIfTheCommitResponseIsLost() {
     int lastRun =
         withSlot()
             .transact(
@@ -273,7 +273,7 @@ class TransactFailureTest {
   }
 
   @Test
-  void exactlyOnceNeedsNoResultsOfTheCommit() {
+  void exactlyOnceSucceedsIfTheCommitResponseIsLostAndHistoryIsCompacted() {
     KvClient once = withSlot();
     responsesToLose.set(Integer.MAX_VALUE);
 

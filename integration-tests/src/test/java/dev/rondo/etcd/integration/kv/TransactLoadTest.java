@@ -75,7 +75,7 @@ class TransactLoadTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aBurstOfAdditionsToOneKeyTakesTurns(boolean isExactlyOnce) {
+  void aBurstOfIncrementsOnOneKeyCausesFewConflicts(boolean isExactlyOnce) {
     int count = Lengths.of(300, 1000);
     AsyncKvClient async = kv.async().with(call -> call.exactlyOnce(isExactlyOnce));
 
@@ -87,7 +87,7 @@ class TransactLoadTest {
   }
 
   @Test
-  void onlySoManyRunAtATime() {
+  void atMost64CallbacksRunAtOnceOnTheDefaultExecutor() {
     AtomicInteger runs = new AtomicInteger();
     Function<Transaction, Void> blocking =
         tx -> {
@@ -113,7 +113,7 @@ class TransactLoadTest {
   }
 
   @Test
-  void runsMayWaitForTransactionsThatTheyStart() {
+  void callbacksCanWaitForNestedTransactionsWithoutDeadlock() {
     var outer =
         Stream.generate(
                 () ->
@@ -126,7 +126,7 @@ class TransactLoadTest {
   }
 
   @Test
-  void aTransactionInsideATurnDoesNotWaitForItsEnd() {
+  void aNestedTransactionDoesNotQueueBehindItsRetriedOuterTransaction() {
     AtomicInteger innerRuns = new AtomicInteger();
     AtomicInteger runs = new AtomicInteger();
 
@@ -148,7 +148,7 @@ class TransactLoadTest {
   }
 
   @Test
-  void codeThatBlocksInItsTurnDoesNotStopTheOthers() {
+  void aCallbackThatBlocksDuringARetryDoesNotBlockOtherTransactions() {
     AtomicInteger runs = new AtomicInteger();
     var stuck =
         kv.async()

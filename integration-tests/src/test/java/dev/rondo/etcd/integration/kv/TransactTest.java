@@ -78,7 +78,7 @@ class TransactTest {
   }
 
   @Test
-  void allWritesGetTheRevisionOfTheResult() {
+  void commitsAllWritesTogetherAndReturnsTheCommitRevision() {
     LeaseId lease = etcd.leases().keep(Duration.ofMinutes(1)).id();
 
     TransactResult<String> done =
@@ -100,7 +100,7 @@ class TransactTest {
   }
 
   @Test
-  void readsAreOfOneRevisionAndNeedNoCommit() {
+  void aReadOnlyTransactionReadsOneRevisionAndSendsNoCommit() {
     RangeResult before = other.get(ITEMS);
 
     TransactResult<List<KeyValue>> read =
@@ -160,7 +160,7 @@ class TransactTest {
   }
 
   @Test
-  void aPutIntoADeleteOfTheWholeStoreStays() {
+  void aPutAfterDeletingAllKeysInTheSameTransactionIsKept() {
     etcd.kv()
         .with(call -> call.exactlyOnce(true))
         .transact(
@@ -174,7 +174,7 @@ class TransactTest {
   }
 
   @Test
-  void randomCodeSeesAndLeavesWhatItWouldInAMap() {
+  void randomOperationsMatchAnInMemoryMap() {
     Random random = new Random(1);
     Map<String, String> model = new TreeMap<>();
     other.delete(ITEMS);
@@ -220,7 +220,7 @@ class TransactTest {
   }
 
   @Test
-  void keysAreLoadedTogether() {
+  void prefetchLoads200KeysInTwoRequests() {
     List<Bytes> keys = IntStream.range(0, 200).mapToObj(i -> Bytes.utf8("key-" + i)).toList();
     other.put("key-199", "1");
 
@@ -236,14 +236,14 @@ class TransactTest {
   }
 
   @Test
-  void aRepeatedRunLoadsItsKeysInOneCall() {
+  void aRetryLoadsThePreviouslyReadKeysInOneRequest() {
     runsOf(tx -> List.of("a", "b", "c").forEach(tx::get), () -> other.put("a", "1"));
 
     assertThat(calls.count()).isEqualTo(3 + 1 + 1 + 1);
   }
 
   @Test
-  void aCompactionOfItsRevisionRepeatsTheRun() {
+  void retriesIfItsReadRevisionIsCompacted() {
     Optional<KeyValue> found =
         kv.transact(
             tx -> {
@@ -258,7 +258,7 @@ class TransactTest {
   }
 
   @Test
-  void withACacheOnlyTheCommitIsACall() {
+  void readingFromACacheSendsNoRequestExceptTheCommit() {
     try (KeyCache cache = kv.cache(ITEMS)) {
       calls.reset();
 
@@ -287,7 +287,7 @@ class TransactTest {
   }
 
   @Test
-  void aCacheHidesNoEarlierWriteOfTheConnection() {
+  void readingFromACacheStillSeesTheClientsEarlierWrites() {
     try (KeyCache cache = kv.cache(ITEMS)) {
       kv.put("own", "1");
       Function<Transaction, Optional<KeyValue>> read =
@@ -330,7 +330,8 @@ class TransactTest {
 
   @ParameterizedTest
   @CsvSource({"false, 0, 128", "false, 1, 127", "true, 0, 126", "true, 1, 125"})
-  void theLimitIsToldBeforeTheCommit(boolean isExactlyOnce, int guards, int limit) {
+  void rejectsTooManyOperationsBeforeSendingTheCommit(
+      boolean isExactlyOnce, int guards, int limit) {
     KvClient client =
         (guards == 0 ? kv : kv.guardedBy(Compare.missing("closed")))
             .with(call -> call.exactlyOnce(isExactlyOnce));
@@ -351,7 +352,7 @@ class TransactTest {
   }
 
   @Test
-  void theLimitIsASetting() {
+  void maxTxnOpsSetsTheOperationLimit() {
     try (Etcd small = Etcd.builder().endpoints(member.cluster().endpoints()).maxTxnOps(8).build()) {
       assertThatThrownBy(() -> readAndWrite(small.kv().namespace(prefix), 9, 1))
           .hasMessageContaining("room for 8");

@@ -66,7 +66,7 @@ class UnknownOutcomeTest {
   }
 
   @Test
-  void theMessageNamesTheOperationAndWhatHelps() {
+  void theMessageIncludesTheOperationAndAdvice() {
     try (Etcd etcd = connect(new LostResponses(Set.of("Put", "DeleteRange", "Txn")::contains))) {
       KvClient kv = etcd.kv().namespace(member.newPrefix());
       KvClient guarded = kv.guardedBy(Compare.missing("closed"));
@@ -126,7 +126,7 @@ class UnknownOutcomeTest {
   }
 
   @Test
-  void noWriteThatIsInterruptedWhileItConnectsIsAppliedAgainstItsOutcome() {
+  void aWriteInterruptedWhileConnectingIsNeverAppliedIfReportedAsNotApplied() {
     String prefix = member.newPrefix();
     List<String> notApplied = new ArrayList<>();
     for (int i = 0; i < 30; i++) {

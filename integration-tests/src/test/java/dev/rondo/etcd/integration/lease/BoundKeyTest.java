@@ -53,7 +53,7 @@ class BoundKeyTest {
   }
 
   @Test
-  void deletedKeysComeBackThroughAProxy() {
+  void restoresDeletedKeysThroughTheGrpcProxy() {
     int count = Lengths.of(50, 5_000);
     try (var cluster = backend.cluster().start();
         var proxy = GrpcProxy.start(cluster);
@@ -73,7 +73,7 @@ class BoundKeyTest {
   }
 
   @Test
-  void aKeyThatMayNotBeReadAndAnOutdatedTokenDisturbNoOtherKey() {
+  void restoresOtherKeysDespiteAnUnreadableKeyAndARevokedToken() {
     try (var guarded = Guarded.start(backend);
         var root = guarded.root();
         var alice = guarded.alice();

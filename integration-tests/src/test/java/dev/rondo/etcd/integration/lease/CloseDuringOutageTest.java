@@ -86,13 +86,13 @@ class CloseDuringOutageTest {
   }
 
   @Test
-  void closingIsShortWhileConnectionsAreRefused() {
+  void closesPromptlyWhileConnectionsAreRefused() {
     closesInTime("refused", proxy::refuse);
   }
 
   @Test
   @FullRun.Lengthy
-  void closingIsShortWhileTheNetworkDropsEverything() {
+  void closesPromptlyWhileTheNetworkDropsAllTraffic() {
     closesInTime("dropped", proxy::blackhole);
   }
 

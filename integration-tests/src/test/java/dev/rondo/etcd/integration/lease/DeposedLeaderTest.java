@@ -63,7 +63,7 @@ class DeposedLeaderTest {
   }
 
   @Test
-  void aHolderThatReachesOnlyTheOldLeaderGivesItsLockUpBeforeAnotherGetsIt() {
+  void aHolderThatReachesOnlyTheOldLeaderGivesUpItsLockBeforeARivalAcquiresIt() {
     // so that it stays connected, as behind a proxy that answers the probes
     Etcd holder =
         rig.connect(builder -> builder.liveness(ofMillis(100), Duration.ofMinutes(1)), leader);

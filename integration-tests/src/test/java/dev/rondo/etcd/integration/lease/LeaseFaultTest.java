@@ -66,7 +66,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void aLeaseIsKeptThroughALeaderThatHasMissedItsGrant() {
+  void renewsALeaseThroughADeposedLeaderThatMissedTheGrant() {
     assumeVersion(rig.backend().version().isAtLeast(3, 5), "3.5 or newer");
     var deposed = cluster.awaitLeader();
     var atDeposed = rig.connect(deposed).leases().with(call -> call.timeout(PATIENCE));
@@ -105,7 +105,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void aLeaseOutlivesALossOfTheQuorumThatIsShorterThanItsTime() {
+  void aLeaseSurvivesAQuorumLossShorterThanItsTtl() {
     var leases = rig.connect().leases();
     var lease = leases.keep(ofSeconds(30)); // its renewal is due after 16.5 s at the latest
     var states = statesOf(lease);
@@ -150,7 +150,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void renewalsLeaveAMemberThatSeesNoLeader() {
+  void renewalsFailOverFromAnIsolatedMember() {
     var cutOff = cluster.followers().get(0);
     var other = cluster.followers().get(1);
     var client = rig.connect(cutOff);
@@ -168,7 +168,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void whatWasJustGrantedIsFoundThroughEveryMember() {
+  void aNewlyGrantedLeaseIsVisibleThroughEveryMember() {
     var grants = rig.connect(cluster.leader()).leases();
     var others = cluster.members().stream().map(member -> rig.connect(member).leases()).toList();
 
@@ -221,7 +221,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void selfHealingLeasesComeBackAfterALossOfTheQuorumThatIsLongerThanTheirTime() {
+  void selfHealingLeasesRecoverAfterAQuorumLossLongerThanTheirTtl() {
     var client = rig.connect();
     var kv = client.kv();
     var healing = client.leases().selfHealing(ofSeconds(2));

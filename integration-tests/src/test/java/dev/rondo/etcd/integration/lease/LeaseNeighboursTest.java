@@ -66,7 +66,7 @@ class LeaseNeighboursTest {
   @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("refusing")
-  void aLeaseThatMayNotBeRenewedTakesNoOtherWithIt(EtcdBackend backend) {
+  void aLeaseWhoseRenewalIsDeniedDoesNotAffectOtherLeases(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3));
         Etcd alice = guarded.alice();
         Etcd root = guarded.root()) {
@@ -100,7 +100,7 @@ class LeaseNeighboursTest {
   @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void aLeaseThatWaitsForItsRevocationTakesNoOtherWithIt(EtcdBackend backend) {
+  void keepingAnExpiredButUnrevokedLeaseDoesNotAffectOtherLeases(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var member = WireMember.of(cluster.member(0).endpoint());
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
@@ -127,7 +127,7 @@ class LeaseNeighboursTest {
   @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void existingLeasesAreTakenUpOverSharedStreamsBesideAMemberThatCannotRenew(EtcdBackend backend) {
+  void keepsExistingLeasesOverFewStreamsWhileAFollowerIsIsolated(EtcdBackend backend) {
     RequestCounter streams = RequestCounter.ofCalls(LeaseGrpc.getLeaseKeepAliveMethod());
     try (var cluster =
             backend.cluster().members(3).partitionable().electionTimeout(ofSeconds(3)).start();
@@ -173,7 +173,7 @@ class LeaseNeighboursTest {
   @FullRun.Figures
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {
+  void noLeaseIsAtRiskThroughTheGrpcProxyDespiteItsDelayedResponses(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(1).start();
         GrpcProxy proxy = GrpcProxy.start(cluster);
         Etcd etcd = Etcd.builder().endpoints(proxy.endpoint()).build()) {

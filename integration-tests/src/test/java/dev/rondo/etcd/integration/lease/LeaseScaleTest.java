@@ -37,7 +37,7 @@ class LeaseScaleTest {
   private static final KeyRange KEYS = KeyRange.prefix("worker-");
 
   @Test
-  void noneOfManyLeasesExpiresAndAllDoWhenTheirClientIsGone() {
+  void keepsManyLeasesAliveAndAllExpireAfterTheClientCloses() {
     try (var cluster = CompanionCluster.builder().members(3).start();
         var watching = connect(cluster)) {
       var kv = KvClient.over(watching);

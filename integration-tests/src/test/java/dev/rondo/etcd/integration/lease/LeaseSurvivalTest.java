@@ -79,7 +79,7 @@ class LeaseSurvivalTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("faults")
-  void noLeaseIsLost(Fault fault, MemberRole role) {
+  void leasesSurviveAMemberFaultUnlessEtcdWronglyRevokesThem(Fault fault, MemberRole role) {
     var sent = RequestCounter.ofMessages(LeaseKeepAliveRequest.class::isInstance);
     var cluster = rig.start(PARTITIONABLE);
     var leases =

@@ -65,7 +65,7 @@ class LeaseTest {
   @ParameterizedTest
   @MethodSource("backends")
   @Measured
-  void grantsTellsRenewsAndRevokes(EtcdBackend backend) {
+  void grantsInspectsRenewsAndRevokesALease(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -129,7 +129,8 @@ class LeaseTest {
   @ParameterizedTest
   @MethodSource("backends")
   @Timeout(120)
-  void tellsTheLatestRenewalAndEachLaterOne(EtcdBackend backend) throws InterruptedException {
+  void aRenewalListenerReceivesTheLatestRenewalAndEachLaterOne(EtcdBackend backend)
+      throws InterruptedException {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -158,7 +159,7 @@ class LeaseTest {
   @Measured
   @ParameterizedTest
   @MethodSource("backends")
-  void hearsThatALeaseWasRevokedElsewhereAndKeepsTheOthers(EtcdBackend backend) {
+  void detectsAnExternalRevocationAndKeepsRenewingOtherLeases(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -178,7 +179,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void saysThatTheTimeIsOverAndThenThatTheLeaseIsGone(EtcdBackend backend) {
+  void reportsAtRiskThenExpiredUnconfirmedThenLostAcrossALongOutage(EtcdBackend backend) {
     try (var cluster = backend.cluster().proxied().start();
         var connection = connect(cluster);
         var past = Connection.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
@@ -219,7 +220,7 @@ class LeaseTest {
   }
 
   @Test
-  void renewalsGoOnWhateverListenersDo() throws InterruptedException {
+  void renewalsContinueWhileAListenerBlocks() throws InterruptedException {
     try (var cluster = EtcdBackend.any().cluster().proxied().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -252,7 +253,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aLostLeaseHealsUnderItsIdWithItsKeys(EtcdBackend backend) {
+  void aSelfHealingLeaseIsRestoredWithTheSameIdAndItsKeys(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster);
         var lease = LeaseClient.over(connection).selfHealing(TTL)) {
@@ -292,7 +293,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aLeaseIsSharedAndGuardsWrites(EtcdBackend backend) {
+  void aSharedLeaseOutlivesItsFirstHandleAndGuardsWritesUntilRevoked(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -323,7 +324,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void negativeIdsWorkAndTheFirstGrantOfOneIsLogged(EtcdBackend backend) {
+  void negativeIdsWorkAndOnlyTheFirstSuchGrantIsLogged(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var granting = connect(cluster);
         var other = connect(cluster)) {

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PausedProcessTest {
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void nothingSeemsAliveRightAfterThePause(EtcdBackend backend) throws IOException {
+  void noLeaseOrLockAppearsAliveRightAfterAPauseLongerThanTheTtl(EtcdBackend backend)
+      throws IOException {
     try (var cluster = backend.cluster().start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       Process holder = JavaProgram.prepare(PausedHolderProgram.class, cluster.endpoints()).start();

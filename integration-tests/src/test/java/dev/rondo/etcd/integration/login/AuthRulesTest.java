@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class AuthRulesTest {
   @Test
-  void theNewerRulesRefuseWhatEtcdRefusesAndTheDefaultDiffersAsTheGuideSays() {
+  void theEtcd37RulesMatchRealEtcdAndTheDefaultRulesDifferOnlyInKnownMethods() {
     EtcdBackend backend = EtcdBackend.ofVersion("3.7");
     var newerRun = startMatrix(CompanionCluster.builder().authRules(CompanionAuthRules.ETCD_3_7));
     var olderRun = startMatrix(CompanionCluster.builder());
@@ -80,7 +80,7 @@ class AuthRulesTest {
   }
 
   @Test
-  void aNarrowRoleDoesItsWorkUnderTheNewerRulesButCannotCompact() {
+  void aRestrictedRoleCanUseKeysAndLeasesUnderTheEtcd37RulesButCannotCompact() {
     try (CompanionCluster cluster =
             CompanionCluster.builder()
                 .members(3)

@@ -42,7 +42,7 @@ class HeartbeatLoginTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void itOutlastsTheTokenWithoutALogin(boolean isJwt) throws IOException {
+  void theWatchHeartbeatNeedsNoNewLoginAfterTheTokenTtl(boolean isJwt) throws IOException {
     String flag = isJwt ? JwtKey.in(folder).flag(TTL) : "--auth-token-ttl=" + TTL.toSeconds();
     try (Guarded guarded = Guarded.start(backend.cluster().flag(flag));
         Etcd alice =
@@ -67,7 +67,7 @@ class HeartbeatLoginTest {
   }
 
   @Test
-  void itFindsARestoreThatAProxyHidesAfterTheTokenHasExpired() throws IOException {
+  void theWatchHeartbeatDetectsARestoreBehindAProxyAfterTheTokenExpires() throws IOException {
     List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
     try (EtcdCluster cluster =
             Guarded.unguarded(backend.cluster().flag(JwtKey.in(folder).flag(TTL)));

@@ -40,7 +40,7 @@ class LoginBurstTest {
 
   @ParameterizedTest(name = "{0} members, jetcd''s API: {1}")
   @CsvSource({"1, false", "3, false", "1, true", "3, true"})
-  void allAreServedForLittleMoreThanOneHashEach(int members, boolean isJetcd) {
+  void concurrentLoginsCostEtcdLittleMoreCpuThanSequentialLogins(int members, boolean isJetcd) {
     try (Guarded guarded =
         Guarded.guard(EtcdBackend.ofVersion("3.7").cluster().members(members).start())) {
       EtcdCluster cluster = guarded.cluster;

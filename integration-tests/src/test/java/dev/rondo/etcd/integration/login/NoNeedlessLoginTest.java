@@ -33,7 +33,7 @@ class NoNeedlessLoginTest {
   @Parameter EtcdBackend backend;
 
   @Test
-  void cutsOfTheNetworkCauseNoLogin() {
+  void networkOutagesCauseNoLogin() {
     assertNoLogin(
         cluster -> {
           List<TcpProxy> links = cluster.members().stream().map(EtcdMember::proxy).toList();

@@ -81,8 +81,8 @@ class QuietFleetTest {
 
   @ParameterizedTest(name = "{0}, JWT: {1}, mutual TLS: {2}")
   @MethodSource("setups")
-  void eachExpiredTokenIsAllThatEtcdLogs(EtcdBackend backend, boolean isJwt, boolean isTls)
-      throws IOException {
+  void manyClientsCauseNoEtcdWarningsExceptForExpiredTokens(
+      EtcdBackend backend, boolean isJwt, boolean isTls) throws IOException {
     EtcdClusterBuilder builder =
         backend.cluster().members(3).electionTimeout(Duration.ofSeconds(3));
     if (isJwt) {
@@ -125,7 +125,7 @@ class QuietFleetTest {
   }
 
   @Test
-  void aWatchSaysWhyItIsStaleIfItsHeartbeatNeedsALoginThatIsRefused() throws IOException {
+  void aWatchBecomesStaleAndLogsWhyIfItsHeartbeatLoginIsRejected() throws IOException {
     EtcdClusterBuilder builder =
         EtcdBackend.ofVersion("3.7")
             .cluster()
@@ -151,7 +151,7 @@ class QuietFleetTest {
 
   @Test
   @FullRun.Lengthy
-  void theLosersOfLateReadsDoNotCountAsFailed() {
+  void hedgedReadsDoNotCountAsFailedRequestsInEtcdMetrics() {
     try (EtcdCluster cluster = EtcdBackend.ofVersion("3.5").cluster().members(3).start();
         Etcd etcd =
             Etcd.builder().endpoints(cluster.endpoints()).liveness(PATIENCE, PATIENCE).build();

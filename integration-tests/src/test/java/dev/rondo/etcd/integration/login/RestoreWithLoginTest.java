@@ -53,7 +53,7 @@ class RestoreWithLoginTest {
 
   @Test
   @Measured
-  void twelveClientsOfEachRoleGoOn() {
+  void twelveClientsOfEachKindRecoverAfterARestore() {
     try (Guarded guarded = Guarded.start(threeMembers());
         fleet) {
       makeOldAndDistant(guarded);
@@ -127,7 +127,7 @@ class RestoreWithLoginTest {
   }
 
   @Test
-  void aTokenThatComesLateIsStillTaken() {
+  void recoversIfTheSupplierFirstReturnsTheOldTokenAfterARestore() {
     try (Guarded guarded = Guarded.start(backend.cluster().proxied());
         fleet) {
       makeOldAndDistant(guarded);

@@ -74,7 +74,7 @@ class UnknownTokensTest {
 
   /** A refusal on a connection that is newer than the token looks like a restart. */
   @Test
-  void oneLoginAfterTheLastNewConnectionSufficesInTheMiddleOfAnUpgrade() {
+  void loginsDoNotLoopInAMixedVersionCluster() {
     EtcdBackend next = EtcdBackend.ofVersion("3.5");
     try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.4").cluster().members(3))) {
       EtcdMember upgraded = guarded.cluster.followers().get(0);
@@ -90,7 +90,7 @@ class UnknownTokensTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void oneLoginSufficesWhileTheKeyOfTokensIsReplaced(EtcdBackend backend) throws IOException {
+  void oneLoginSufficesWhileTheJwtSigningKeyIsRotated(EtcdBackend backend) throws IOException {
     JwtKey key = JwtKey.in(folder);
     try (Guarded guarded =
         Guarded.start(backend.cluster().members(3).flag(key.flag(Duration.ofMinutes(5))))) {

@@ -22,7 +22,7 @@ class UnnamedLeaderTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Test
-  void anElectionEndsTheWaitOfLargeWritesAtAFrozenLeader() {
+  void largeWritesFailOverFromAFrozenLeaderAfterAnElection() {
     try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.6.8").cluster().members(3))) {
       guarded.cluster.members().forEach(EtcdMember::awaitApplied);
       try (Etcd etcd = guarded.alice()) {

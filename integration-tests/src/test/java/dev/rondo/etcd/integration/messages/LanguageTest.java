@@ -21,7 +21,7 @@ class LanguageTest {
   private static final String GERMAN = "de_DE.UTF-8";
 
   @Test
-  void adviceDoesNotDependOnTheTextsOfTheOperatingSystem(@TempDir Path locales) throws Exception {
+  void adviceDoesNotDependOnTheOperatingSystemLanguage(@TempDir Path locales) throws Exception {
     if (!Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo"))
         || !Files.exists(Path.of("/usr/share/i18n/locales/de_DE"))) {
       throw new MissingPrerequisite("German texts of the C library (Debian: locales libc-l10n)");

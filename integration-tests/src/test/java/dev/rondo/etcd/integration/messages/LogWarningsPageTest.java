@@ -81,7 +81,7 @@ class LogWarningsPageTest {
   }
 
   @Test
-  void everyStatementThatThisTestListsExists() {
+  void everyLogStatementInTheExemptionListsStillExists() {
     assertThat(warnings)
         .map(LoggedWarning::statement)
         .containsAll(BUILT_ELSEWHERE.keySet())

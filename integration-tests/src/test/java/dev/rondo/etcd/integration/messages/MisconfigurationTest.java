@@ -53,7 +53,7 @@ class MisconfigurationTest {
   }
 
   @Test
-  void loginsAndLeasesEndEarlyToo() {
+  void loginsAndLeaseCallsFailFastIfTheServerIsNotEtcd() {
     try (Etcd etcd = at(web.endpoint()).user("alice", "secret").build()) {
       assertThatThrownBy(() -> etcd.kv().put("k", "v"))
           .isInstanceOf(MisconfigurationException.class);
@@ -92,7 +92,7 @@ class MisconfigurationTest {
   }
 
   @Test
-  void callsSucceedOnceTheServerIsRightAndWaitFromThenOn() {
+  void callsSucceedOnceTheEndpointIsFixedAndNoLongerFailFast() {
     try (EtcdCluster cluster = backend.cluster().start();
         TcpProxy forwarder = TcpProxy.to(LOOPBACK, web.port());
         Etcd etcd = at("http://" + forwarder.authority()).build()) {
@@ -110,7 +110,7 @@ class MisconfigurationTest {
   }
 
   @Test
-  void aCallWaitsWhileDnsIsOutOfOrder() {
+  void aCallWaitsWhileDnsRefusesQueries() {
     try (DnsServer dns = DnsServer.start(DnsRecords.refusingAll());
         Etcd etcd = at("http://etcd.test:2379").dnsServers(dns.address()).build()) {
       assertWaits(etcd);
@@ -118,7 +118,7 @@ class MisconfigurationTest {
   }
 
   @Test
-  void anAddressWhereNothingListensDoesNotHideTheReason() {
+  void aRefusedConnectionToOneAddressDoesNotHideTheMisconfiguration() {
     try (DnsServer dns =
             DnsServer.start(new DnsRecords().host("etcd.test", LOOPBACK, "127.0.0.2", "::1"));
         Etcd etcd = at("http://etcd.test:" + web.port()).dnsServers(dns.address()).build()) {
@@ -129,7 +129,7 @@ class MisconfigurationTest {
   }
 
   @Test
-  void anExpiredCertificateOfTheServerIsNamed() {
+  void reportsAnExpiredServerCertificate() {
     try (Certificates files = Certificates.create();
         EtcdCluster cluster =
             backend.cluster().tls(files).certificate(0, files.expiredMember(0)).start();

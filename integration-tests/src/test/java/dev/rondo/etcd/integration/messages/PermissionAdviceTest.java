@@ -106,7 +106,7 @@ class PermissionAdviceTest {
   }
 
   @Test
-  void aLargeTransactionListsThreePermissionsAndTheUserOfASupplier() {
+  void aDeniedLargeTransactionReportsTheSuppliedUserAndOnlyThreePermissions() {
     Op[] puts = IntStream.range(0, 100).mapToObj(i -> Op.put("k" + i, "v")).toArray(Op[]::new);
     var account = UserPassword.of(Guarded.ALICE, Guarded.ALICE_PASSWORD);
 

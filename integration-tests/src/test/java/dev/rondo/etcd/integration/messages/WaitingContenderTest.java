@@ -18,7 +18,7 @@ class WaitingContenderTest {
   private final EtcdBackend backend = EtcdBackend.any();
 
   @Test
-  void itSaysThatTheClientWasClosedOrThatTheQuorumIsLost() {
+  void aFailedLockWaitReportsThatTheClientWasClosedOrTheClusterHasNoLeader() {
     try (EtcdCluster cluster = backend.cluster().members(2).start();
         Etcd open = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       var unused = open.coordination().lock("jobs").acquire(ofSeconds(30));

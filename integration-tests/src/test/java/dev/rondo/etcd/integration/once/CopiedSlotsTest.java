@@ -22,7 +22,7 @@ class CopiedSlotsTest extends OneMember {
   }
 
   @Test
-  void copiesWithTheSameSeedLoseNoWrite() throws Exception {
+  void clonedClientsWithTheSameRandomSeedLoseNoWrite() throws Exception {
     var result =
         JavaProgram.run(
             List.of(
@@ -37,7 +37,7 @@ class CopiedSlotsTest extends OneMember {
   }
 
   @Test
-  void copiesWithTheSameSlotsLoseNoWrite() {
+  void clonedClientsWithTheSameSlotsLoseNoWrite() {
     try (Etcd twin = twin()) {
       for (int i = 0; i < 10; i++) {
         once.put("key", "");
@@ -49,7 +49,7 @@ class CopiedSlotsTest extends OneMember {
   }
 
   @Test
-  void onlyOneCopyWinsPutIfAbsent() {
+  void onlyOneClonedClientWinsPutIfAbsent() {
     try (Etcd twin = twin()) {
       assertThat(once.putIfAbsent("owner", "me").succeeded()).isTrue();
       assertThat(twin.kv().putIfAbsent("owner", "me").succeeded()).isFalse();
@@ -57,7 +57,7 @@ class CopiedSlotsTest extends OneMember {
   }
 
   @Test
-  void aCopyLeavesTheSlotsOfTheOtherAlone() {
+  void aClonedClientDoesNotTouchTheOriginalsSlots() {
     Etcd twin = twin();
     var put = attempts.applied(() -> once.async().put("key", ""));
     KeyValue marked = slots().get(0);
@@ -71,7 +71,7 @@ class CopiedSlotsTest extends OneMember {
   }
 
   @Test
-  void aCopyDoesNotAdoptASlotThatTheOtherHasMadeSince() {
+  void aClonedClientDoesNotAdoptASlotThatTheOriginalCreatedLater() {
     try (Etcd twin = twin()) {
       var first = attempts.applied(() -> once.async().put("key", ""));
       var second = attempts.applied(() -> once.async().put("key", ""));
@@ -88,7 +88,7 @@ class CopiedSlotsTest extends OneMember {
   }
 
   @Test
-  void aWriteSucceedsWhenTheOtherCopyClosesDuringIt() {
+  void aWriteSucceedsIfAClonedClientClosesDuringIt() {
     Etcd twin = twin();
     var put = attempts.applied(() -> once.async().put("key", ""));
 

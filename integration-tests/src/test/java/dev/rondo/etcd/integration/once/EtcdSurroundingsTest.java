@@ -39,7 +39,7 @@ class EtcdSurroundingsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void aWriteThatCommitsAfterTheQuorumIsBackWasNotCalledNotApplied(EtcdBackend backend) {
+  void aWriteThroughARetryingProxyDuringAQuorumLossHasAnUnknownOutcome(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         RepeatingProxy proxy = new RepeatingProxy(List.of(cluster.leader()));
         Etcd etcd = once(List.of(proxy.endpoint())).build()) {
@@ -76,7 +76,7 @@ class EtcdSurroundingsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#real")
-  void aGetThatOneMemberRefusesLeavesTheOutcomeUnknown(EtcdBackend backend) {
+  void aWriteTransactionThatReadsACompactedRevisionHasAnUnknownOutcome(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = once(cluster.endpoints()).build()) {
       KvClient kv = etcd.kv();

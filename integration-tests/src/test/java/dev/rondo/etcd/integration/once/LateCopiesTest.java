@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the histories that break simpler protocols, with late copies that are sent on purpose. */
 class LateCopiesTest extends OneMember {
   @Test
-  void aRetryFindsWhatTheFirstAttemptDid() {
+  void aRetryReturnsTheResultOfAnAppliedFirstAttempt() {
     var put =
         attempts.applied(() -> once.with(call -> call.idempotent(true)).async().put("key", "1"));
     plain.put("other", "");
@@ -39,7 +39,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void aLateCopyDoesNothingAfterTheRetryOrTheNextWrite() {
+  void aDelayedDuplicateHasNoEffectAfterTheRetryOrTheNextWrite() {
     var put = attempts.delayed(() -> once.async().put("key", "1"));
     put.retry();
 
@@ -51,7 +51,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void aSlotThatIsLostWithTheResponseIsNotTakenForANewOne() {
+  void losingTheResponseAndTheSlotHistoryGivesAnUnknownOutcomeAndNoDuplicate() {
     var put = attempts.applied(() -> once.async().put("key", "1"));
     plain.compact(plain.delete(SLOTS).header().revision());
 
@@ -65,7 +65,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void thePastOfALostSlotShowsThatTheWriteWasApplied() {
+  void aLostSlotsHistoryShowsThatTheWriteWasApplied() {
     var put = attempts.applied(() -> once.async().put("key", "1"));
     plain.delete(SLOTS);
 
@@ -77,7 +77,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void thePastOfALostSlotShowsThatTheWriteMustBeSentAgain() {
+  void aLostSlotsHistoryShowsThatTheWriteMustBeResent() {
     var put = attempts.delayed(() -> once.async().put("key", "1"));
     IntStream.range(0, 10).forEach(i -> plain.put("other", ""));
     plain.compact(plain.put("other", "").header().revision());
@@ -90,7 +90,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void writesGoOnIfTheirSlotWasLostWhileNoneWasInFlight() {
+  void writesContinueAfterAnIdleSlotIsLost() {
     once.put("key", "1");
     plain.delete(SLOTS);
     once.put("key", "2");
@@ -105,7 +105,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void aConditionThatWasFalseStaysFalseForALateCopy() {
+  void aDelayedDuplicateIsNotAppliedIfAFailedConditionLaterHolds() {
     var swap = attempts.delayed(() -> once.async().compareAndSet("key", "old", "new"));
     assertThat(swap.retry().succeeded()).isFalse();
     plain.put("key", "old");
@@ -116,7 +116,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void aGuardThatHasFailedStaysSoForALateCopy() {
+  void aDelayedDuplicateIsNotAppliedIfAFailedGuardLaterHolds() {
     KvClient guarded = once.guardedBy(Compare.exists("owner"));
     var put = attempts.delayed(() -> guarded.async().putIfAbsent("key", "1"));
     var refusal = catchThrowableOfType(EtcdException.class, put::retry);
@@ -142,7 +142,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void aRefusalIsToldOnlyOnceNoCopyCanBeApplied() {
+  void aDelayedDuplicateIsNotAppliedAfterARejectionWasReported() {
     var put = attempts.delayed(() -> once.async().put("key", "1", PutOptions::ignoreLease));
     var refusal = catchThrowableOfType(EtcdException.class, put::retry);
     plain.put("key", "");
@@ -155,7 +155,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void theLateCopyOfACancelledWriteIsNotTakenForTheNextWrite() {
+  void aDelayedDuplicateOfACancelledWriteIsNotMistakenForTheNextWrite() {
     var cancelled = attempts.delayed(() -> once.async().put("cancelled", ""));
     cancelled.future().cancel(true);
     cancelled.attempt().lose();
@@ -168,7 +168,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void afterTheDeadlineTheSlotIsClosed() {
+  void closesTheSlotAfterTheDeadlineSoADelayedDuplicateIsNotApplied() {
     once.put("other", "");
     attempts.dropAll(true);
 
@@ -184,7 +184,7 @@ class LateCopiesTest extends OneMember {
   }
 
   @Test
-  void deletesLeaveTheSlotsOfAllConnections() {
+  void rangeDeletesSkipTheSlotsOfAllConnections() {
     try (Etcd other = builder().build()) {
       for (KeyRange range : List.of(KeyRange.all(), KeyRange.interval("A", "zz"))) {
         other.kv().put("A", "");

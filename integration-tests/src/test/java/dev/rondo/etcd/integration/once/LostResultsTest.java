@@ -30,7 +30,7 @@ class LostResultsTest extends OneMember {
   private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f");
 
   @Test
-  void theResultsOfRandomTransactionsEqualTheLostOnes() {
+  void recoveredResultsOfRandomTransactionsEqualTheLostResponses() {
     Random random = new Random(1);
     WriteSender sender = new WriteSender(Calls.over(etcd.connection()), Guards.NONE);
     int rounds = Lengths.of(80, 2000);
@@ -90,7 +90,7 @@ class LostResultsTest extends OneMember {
   }
 
   @Test
-  void aFailedConditionTellsWhatWasThere() {
+  void aFailedPutIfAbsentRecoversTheValueThatExistedAtTheTime() {
     plain.put("tenant/key", "then");
     var put = attempts.applied(() -> once.namespace("tenant/").async().putIfAbsent("key", "mine"));
     plain.delete("tenant/key");
@@ -117,7 +117,7 @@ class LostResultsTest extends OneMember {
   }
 
   @Test
-  void aFailedCompareAndSetWithoutItsResultSaysThatItFailed() {
+  void aFailedCompareAndSetReportsItsFailureEvenIfItsResultIsLost() {
     var swap = attempts.applied(() -> once.async().compareAndSet("key", "old", "new"));
     plain.compact(plain.put("other", "").header().revision());
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RefusedSlotsTest {
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void theFirstWriteNamesThePermissionThatSlotsNeed(EtcdBackend backend) {
+  void theFirstWriteReportsTheMissingSlotPermission(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend)) {
       ConnectionBuilder<Etcd> alice =
           guarded.client().user(Guarded.ALICE, Guarded.ALICE_PASSWORD).exactlyOnce();
@@ -48,7 +48,7 @@ class RefusedSlotsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  void withoutSpaceEachOutcomeIsKnownAndDeletesWork(EtcdBackend backend) {
+  void onAFullStoreEveryOutcomeIsKnownAndDeletesWork(EtcdBackend backend) {
     UnansweredAttempts attempts = new UnansweredAttempts();
     try (EtcdCluster cluster = backend.cluster().quota(1 << 20).start();
         Etcd etcd =
@@ -83,7 +83,7 @@ class RefusedSlotsTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void writesGoOnAfterARestore(EtcdBackend backend, @TempDir Path folder) {
+  void writesContinueAfterARestore(EtcdBackend backend, @TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce().build()) {
       etcd.kv().put("key", "saved");

@@ -46,7 +46,7 @@ class RepeatedTriesTest extends OneMember {
   }
 
   @Test
-  void aRefusedWriteThatCommitsLaterIsUnknownAndNotTakenForTheNext() {
+  void aRejectedWriteThatCommitsLaterIsReportedAsUnknownAndTheNextWriteIsApplied() {
     proxy.firstTries(txn -> FirstTry.LATE_AND_RETRY_REFUSED);
     KvClient hasty = kv.with(call -> call.timeout(Duration.ofSeconds(1)));
 
@@ -62,7 +62,7 @@ class RepeatedTriesTest extends OneMember {
   }
 
   @Test
-  void aFirstAttemptThatFindsItsOwnMarkSucceeds() {
+  void putIfAbsentSucceedsIfTheProxyRepeatsAnAppliedRequest() {
     nextTry(FirstTry.RESPONSE_LOST);
 
     assertThat(kv.putIfAbsent("key", "").succeeded()).isTrue();
@@ -71,7 +71,7 @@ class RepeatedTriesTest extends OneMember {
   }
 
   @Test
-  void aFailedGuardHoldsForAnEarlierTry() {
+  void aDelayedProxyAttemptIsNotAppliedAfterAGuardFailure() {
     nextTry(FirstTry.LATE);
 
     var refusal =
@@ -86,7 +86,7 @@ class RepeatedTriesTest extends OneMember {
   }
 
   @Test
-  void aRefusalOfEtcdHoldsForAnEarlierTry() {
+  void aDelayedProxyAttemptIsNotAppliedAfterEtcdRejectedTheWrite() {
     nextTry(FirstTry.LATE);
 
     var refusal =
@@ -99,7 +99,7 @@ class RepeatedTriesTest extends OneMember {
   }
 
   @Test
-  void aSlotThatIsLostBetweenTwoTriesDoesNotRepeatTheWrite() {
+  void aWriteIsAppliedOnceIfItsSlotIsLostBetweenTwoProxyAttempts() {
     nextTry(FirstTry.RESPONSE_LOST);
     proxy.betweenTries(
         () -> {

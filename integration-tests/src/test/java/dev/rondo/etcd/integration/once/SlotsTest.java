@@ -41,7 +41,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void readsNeedNoSlotAndWritesInTurnShareOne() {
+  void readsNeedNoSlotAndSequentialWritesShareOneSlot() {
     once.txn(Txn.when(Compare.missing("key")).then(Op.get("key")));
     assertThat(slots()).isEmpty();
     KvClient tenant = once.namespace("tenant/");
@@ -54,7 +54,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void moreWritesThanSlotsWaitForOne() {
+  void writesWaitForAFreeSlotWhenAllSlotsAreInUse() {
     var puts = Stream.generate(() -> once.async().put("key", "")).limit(600).toList();
 
     puts.forEach(CompletableFuture::join);
@@ -127,7 +127,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void aCloseDuringTheGrantOfALeaseLeavesNoSlot() {
+  void closingDuringALeaseGrantLeavesNoSlot() {
     CompletableFuture<Void> revoking = new CompletableFuture<>();
     CompletableFuture<Void> putEnded = new CompletableFuture<>();
     AtomicBoolean holdsGrant = new AtomicBoolean();
@@ -162,7 +162,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void aRefusedWriteThatStillWaitsForItsSlotReportsTheCloseOfTheClient() {
+  void aRejectedWriteFailsWithClosedIfTheClientClosesWhileItsSlotIsClosing() {
     CompletableFuture<Void> stalled = attempts.stallClosings();
     var put = once.async().put("key", "", options -> options.lease(LeaseId.of(404)));
     assertThat(stalled).succeedsWithin(PATIENCE);
@@ -174,7 +174,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void aCloseEndsAllWrites() {
+  void closingTheClientCompletesAllPendingWrites() {
     var puts = Stream.generate(() -> once.async().put("key", "")).limit(1000).toList();
 
     etcd.close();
@@ -201,7 +201,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void theSlotsOfAClientThatIsGoneEndWithTheirLease() {
+  void theSlotsOfAnUnreachableClientExpireWithTheirLease() {
     once.put("key", "");
     List<KeyValue> living = slots();
     URI target = URI.create(member.cluster().endpoints().get(0));
@@ -225,7 +225,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void aTransactionWithoutRoomIsRefusedUnsent() {
+  void rejectsATransactionWithNoRoomForTheSlotOperation() {
     var full = catchThrowableOfType(EtcdException.class, () -> once.txn(Txn.of(puts(128))));
 
     assertThat(full.code()).isEqualTo(Code.TOO_MANY_OPS);
@@ -240,7 +240,7 @@ class SlotsTest extends OneMember {
   }
 
   @Test
-  void settingsAndKeysThatCannotWorkAreRefused() {
+  void rejectsInvalidSettingsAndWritesUnderTheSlotPrefix() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> once.put("_rondo/slots/mine", ""))
         .withMessageContaining("slotPrefix");

@@ -101,7 +101,7 @@ class AnsweringProxyTest {
 
   @Test
   @Measured
-  void clientsThatOnlyWriteLeaveADeadLeader() {
+  void writeOnlyClientsFailOverFromADeadLeaderBehindSidecars() {
     Sidecars sidecars = sidecars();
     Etcd named = connectToAll(Fronts.builder(sidecars));
     Etcd listed = connectToAll(Etcd.builder().endpoints(sidecars.endpoints()));
@@ -145,7 +145,7 @@ class AnsweringProxyTest {
   }
 
   @Test
-  void aBalancerWithoutMembersIsAnOutageFromTheStart() {
+  void callsFailAsUnavailableIfTheLoadBalancerHasNoLiveMembersAtStartup() {
     Front balancer = Nginx.start(cluster);
     fronts.add(balancer);
     cluster.members().forEach(EtcdMember::kill);
@@ -163,7 +163,7 @@ class AnsweringProxyTest {
   }
 
   @Test
-  void aClientThatFirstMeetsADeadFollowerFindsTheOthers() {
+  void aClientThatFirstReachesADeadFollowerFindsTheOtherMembers() {
     Sidecars sidecars = sidecars();
     DnsName name = sidecars.name();
     EtcdMember dead = cluster.followers().get(0);
@@ -182,7 +182,7 @@ class AnsweringProxyTest {
   @Test
   @Measured
   @FullRun.Scenarios
-  void cachesPassAFrozenFollowerIfTheBalancerWasUpBeforeEtcd() {
+  void cachesAvoidAFrozenFollowerIfTheLoadBalancerStartedBeforeEtcd() {
     cluster.members().forEach(EtcdMember::kill);
     Front balancer = balancer();
     for (int i = 0; i < 6; i++) {

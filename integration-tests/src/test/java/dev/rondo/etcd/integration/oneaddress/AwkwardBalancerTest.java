@@ -37,7 +37,7 @@ class AwkwardBalancerTest {
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
 
   @Test
-  void withSessionAffinityOneConnectionStays() {
+  void keepsASingleConnectionUnderSessionAffinity() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Haproxy front = Haproxy.start(cluster, HaproxyOptions::sourceAffinity);
         Etcd etcd = Fronts.builder(front).listener(events::add).build()) {
@@ -53,7 +53,7 @@ class AwkwardBalancerTest {
   }
 
   @Test
-  void connectionsThatWaitForTheLimitOfTheBalancerDisturbNoCall() {
+  void connectionsQueuedAtTheLoadBalancersLimitDoNotAffectCalls() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Haproxy front = Haproxy.start(cluster, options -> options.maxConnections(1));
         Etcd etcd = Fronts.builder(front).listener(events::add).build()) {
@@ -65,7 +65,7 @@ class AwkwardBalancerTest {
   }
 
   @Test
-  void connectionsThatAreClosedWhenIdleAreMadeAgain() {
+  void reconnectsAfterTheLoadBalancerClosesIdleConnections() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Haproxy front =
             Haproxy.start(
@@ -86,7 +86,7 @@ class AwkwardBalancerTest {
   }
 
   @Test
-  void behindTheGrpcProxyStreamsStayAndReadsPassAFrozenFollower() {
+  void behindTheGrpcProxyStreamsDoNotRotateAndReadsSurviveAFrozenFollower() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         GrpcProxy proxy = GrpcProxy.start(cluster);
         Etcd etcd = Etcd.builder().endpoints(proxy.endpoint()).listener(events::add).build()) {

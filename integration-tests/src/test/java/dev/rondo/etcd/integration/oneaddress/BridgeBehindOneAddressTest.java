@@ -22,7 +22,7 @@ class BridgeBehindOneAddressTest {
 
   @ParameterizedTest
   @EnumSource
-  void readsReachAllMembersAndPassOneThatIsFrozen(CompanionFront front) throws Exception {
+  void readsReachAllMembersAndAvoidAFrozenFollower(CompanionFront front) throws Exception {
     try (CompanionCluster cluster = CompanionCluster.builder().members(3).front(front).start();
         Client client = Client.builder().endpoints(cluster.frontEndpoint().orElseThrow()).build()) {
       Set<Long> answered = new HashSet<>();

@@ -61,7 +61,7 @@ class MembersBehindANameTest {
   }
 
   @Test
-  void triesThatOverlapAtASlowMemberLeaveOneConnection() {
+  void overlappingConnectionAttemptsToASlowMemberLeaveOneConnection() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         DnsName name = DnsName.start(cluster)) {
       name.proxy(cluster.member(2)).delay(Duration.ofMillis(500));
@@ -89,7 +89,7 @@ class MembersBehindANameTest {
   }
 
   @Test
-  void twoAddressesOfOneMemberAreOneMemberAndDeadOnesDoNoHarm() {
+  void keepsOneConnectionToAMemberWithTwoAddressesAndToleratesDeadAddresses() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         DnsName name = DnsName.start(cluster)) {
       EtcdMember first = cluster.member(0);
@@ -134,7 +134,7 @@ class MembersBehindANameTest {
   }
 
   @Test
-  void aClientThatFirstMeetsALearnerGoesOnToTheVoters() {
+  void aClientThatFirstReachesALearnerFindsAVotingMember() {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd admin = Etcd.builder().endpoints(cluster.endpoints()).build();
         DnsName name = DnsName.start(cluster)) {
@@ -156,7 +156,7 @@ class MembersBehindANameTest {
   }
 
   @Test
-  void aNarrowRoleFindsAllMembers() {
+  void aUserWithARestrictedRoleFindsAllMembers() {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3));
         DnsName name = DnsName.start(guarded.cluster);
         Etcd etcd =
@@ -191,7 +191,7 @@ class MembersBehindANameTest {
   }
 
   @Test
-  void callsForOneMemberNameItByItsId(@TempDir Path folder) {
+  void maintenanceCallsCanTargetAMemberById(@TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         DnsName name = DnsName.start(cluster);
         Etcd etcd = Fronts.builder(name).build()) {

@@ -80,14 +80,14 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void theKeyIsDeletedAfterItsTime() {
+  void theKeyIsDeletedAfterItsTtl() {
     kv.put(key, "4711", put -> put.ttl(Duration.ofSeconds(3)));
 
     await().until(() -> kv.get(key).isEmpty());
   }
 
   @Test
-  void aPutCostsAGrantAndThePut() {
+  void aPutSendsOneLeaseGrantAndOnePutRequest() {
     kv.put(key, "old");
     requests.reset();
 
@@ -182,7 +182,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void aConditionThatFailsOnlyInARetryDoesNotCostTheKeyItsLease() {
+  void theKeyKeepsItsLeaseIfTheConditionFailsOnlyOnRetry() {
     Txn ifAbsent = Txn.when(Compare.missing(key)).then(Op.put(key, "1", this::expiring));
     losesNextResponse.add("Txn");
 
@@ -193,7 +193,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void thePutsOfATransactionShareALeaseForEachTime() {
+  void putsWithTheSameTtlInATransactionShareALease() {
     Duration longer = TTL.multipliedBy(2);
     Txn nested =
         Txn.when(Compare.exists(key))
@@ -221,7 +221,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void soDoManyTransactionsOfTheSameKeys() {
+  void manyTransactionsOnTheSameKeysLeaveFewLeases() {
     Txn both = Txn.of(Op.put(key, "", this::expiring), Op.put(key + "/other", "", this::expiring));
 
     repeat(100, () -> kv.async().txn(both));
@@ -230,7 +230,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void aFormerLeaseStaysIfItSoonGetsAnotherKey() {
+  void aReplacedLeaseIsNotRevokedIfAnotherKeyIsSoonAttachedToIt() {
     kv.put(key, "1", this::expiring);
     LeaseId former = stored(key).lease();
     repeat(10, () -> kv.async().put(key, "2", this::expiring));
@@ -242,7 +242,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void aFormerLeaseStaysIfALateAttemptMayGiveItTheKeyAgain() {
+  void aReplacedLeaseIsNotRevokedIfADelayedAttemptMayStillUseIt() {
     losesNextResponse.add("Put");
     kv.with(call -> call.idempotent(true)).put(key, "1", this::expiring);
     LeaseId former = stored(key).lease();
@@ -260,7 +260,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void revokingTheLeaseOfOneKeyLeavesTheOthers() {
+  void revokingOneKeysLeaseDoesNotAffectOtherKeys() {
     kv.put(key, "1", this::expiring);
     kv.put(key + "/other", "1", this::expiring);
 
@@ -280,7 +280,7 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void whatCannotWorkIsRefusedBeforeAnyRequest() {
+  void rejectsInvalidTtlOptionsBeforeSendingAnyRequest() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kv.putAll(Map.of(key, "1"), this::expiring))
         .withMessageStartingWith("putAll does not accept ttl");

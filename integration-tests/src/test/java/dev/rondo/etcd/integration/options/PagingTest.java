@@ -54,7 +54,7 @@ record PagingTest(SingleMember member) {
 
   @ParameterizedTest
   @EnumSource
-  void readsTheKeysOfTheRangeThatFollowAnyKey(SortOrder order) {
+  void afterReturnsTheKeysInTheRangeThatFollowTheGivenKey(SortOrder order) {
     KEYS.forEach(key -> member.kv().put(key, Bytes.EMPTY));
 
     assertKeysFollow(member.kv(), order);
@@ -94,7 +94,7 @@ record PagingTest(SingleMember member) {
 
   @ParameterizedTest
   @EnumSource
-  void pagesFromAnEmptyKeyOnHaveEachKeyOnce(SortOrder order) {
+  void pagingFromAnEmptyKeyReturnsEachKeyOnce(SortOrder order) {
     KEYS.forEach(key -> member.kv().put(key, Bytes.EMPTY));
     List<Bytes> seen = new ArrayList<>();
 
@@ -131,7 +131,7 @@ record PagingTest(SingleMember member) {
   }
 
   @Test
-  void aPageWithoutKeysNeedsNoOtherPermissionThanItsRange() {
+  void aCursorOutsideTheRangeNeedsNoExtraPermission() {
     KeyRange range = KeyRange.prefix("b/");
     try (EtcdCluster cluster = member.backend().cluster().start();
         Etcd root = Etcd.builder().endpoints(cluster.endpoints()).build()) {
@@ -151,7 +151,7 @@ record PagingTest(SingleMember member) {
   }
 
   @Test
-  void refusesAnOrderOtherThanThatOfKeys() {
+  void rejectsSortingByAnythingButTheKey() {
     assertThatIllegalArgumentException()
         .isThrownBy(
             () ->

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GivenUpCallsTest {
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void noneStaysInFlight(EtcdBackend backend) {
+  void callsThatTheCallerTimesOutDoNotStayInFlight(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().flag("--max-concurrent-streams=16").start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       etcd.kv().put("key", "value");

@@ -143,7 +143,7 @@ class ApplicationCodeTest {
 
   @ParameterizedTest
   @EnumSource
-  void callbacksThatBlockKeepNobodyWaitingWhenTheirClientIsClosed(ExecutorKind executorKind) {
+  void closingAClientWithBlockingCallbacksCausesNoDeadlock(ExecutorKind executorKind) {
     List<CompletableFuture<?>> callbacks = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       Etcd closing = client(executor(executorKind));
@@ -166,7 +166,7 @@ class ApplicationCodeTest {
 
   @ParameterizedTest
   @EnumSource
-  void callbacksThatNeverEndHoldUpNoOtherCall(ExecutorKind executorKind) {
+  void callbacksThatNeverReturnDoNotBlockOtherCalls(ExecutorKind executorKind) {
     Etcd client = client(executor(executorKind));
     Thread test = Thread.currentThread(); // runs a callback itself if the response was quicker
     Runnable callback =
@@ -206,7 +206,7 @@ class ApplicationCodeTest {
   }
 
   @Test
-  void aBusyExecutorHoldsUpCallbacksAlone() {
+  void aBusyExecutorDoesNotDelayBlockingCalls() {
     ExecutorService one = executor(Executors.newSingleThreadExecutor());
     one.execute(this::block);
     Etcd client = client(one);
@@ -225,7 +225,7 @@ class ApplicationCodeTest {
   }
 
   @Test
-  void listenersAreToldWhateverTheyThrow() {
+  void listenersKeepReceivingEventsAfterAListenerThrows() {
     List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
     AtomicInteger rejections = new AtomicInteger(1);
     Executor pool = executor(Executors.newCachedThreadPool());
@@ -277,7 +277,7 @@ class ApplicationCodeTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatAnInterceptorThrowsEndsThatCallAndNoOther(Place place) {
+  void anInterceptorExceptionFailsOnlyTheAffectedCall(Place place) {
     AtomicReference<String> victim = new AtomicReference<>("etcdserverpb.Maintenance/Status");
     Etcd client = client(new Throwing(place, victim));
     client.awaitReady(PATIENCE);
@@ -334,7 +334,7 @@ class ApplicationCodeTest {
   }
 
   @Test
-  void aWriteOutlivesTheServiceThatAskedForIt() {
+  void aWriteSucceedsInACancelledGrpcContext() {
     Context.CancellableContext service = Context.current().withCancellation();
     Context before = service.attach();
     CompletableFuture<?> put;
@@ -366,7 +366,7 @@ class ApplicationCodeTest {
       };
 
   @Test
-  void aCodecThatThrowsACheckedExceptionCostsAListenerNoOtherChange() {
+  void aListenerReceivesLaterChangesAfterACodecThrowsACheckedException() {
     KvClient kv = etcd.kv();
     List<String> heard = new CopyOnWriteArrayList<>();
     AtomicReference<Throwable> failure = new AtomicReference<>();

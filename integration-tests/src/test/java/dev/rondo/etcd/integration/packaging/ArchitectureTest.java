@@ -127,7 +127,7 @@ class ArchitectureTest {
           .importPackages(COMPANION);
 
   @Test
-  void allModulesAreLookedAt() {
+  void theRulesCoverAllClientModules() {
     Set<String> modules =
         ModuleFinder.of(LOCATIONS).findAll().stream()
             .map(module -> module.descriptor().name())
@@ -157,7 +157,7 @@ class ArchitectureTest {
     "coordination, kv lease balancer api",
     "'', coordination kv lease cluster balancer api"
   })
-  void aModuleKnowsOnlyTheOnesBelowIt(String module, String below) {
+  void aModuleDependsOnlyOnLowerModules(String module, String below) {
     List<String> known = new ArrayList<>(List.of(module));
     known.addAll(below == null ? List.of() : List.of(below.split(" ", -1)));
 
@@ -194,7 +194,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void coordinationUsesOnlyWhatUsersCanUseAndTheSchedulerAndObservers() {
+  void coordinationUsesNoInternalPackages() {
     noClasses()
         .that(areOf("coordination"))
         .should()
@@ -204,7 +204,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheSchedulerReadsAClockDrawsNumbersSetsTimersOrMakesThreads() {
+  void onlyTheSchedulerUsesClocksRandomNumbersTimersOrThreads() {
     noClasses()
         .that()
         .resideOutsideOfPackages(TIME, WIRE)
@@ -221,7 +221,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void outsideOfHealthOnlyItsReportersTouchEvidence() {
+  void onlyTheListedReporterClassesAccessHealthEvidence() {
     String evidence = ".*\\.health\\.(MemberEvidence|SignsOfLife|Confirmations).*";
 
     assertThat(
@@ -256,7 +256,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theJudgeKnowsOnlyValues() {
+  void theHealthRulesDependOnlyOnValueClasses() {
     String judge = ".*\\.health\\.(Judge|\\w+Rules|LoginPatience|Assessment).*";
     String values =
         ".*\\.(MemberEvidence|ConnectionState|Ruling|Liveness|Lag|WantedAction|MemberVerdict|MemberKey|Limits).*";
@@ -271,7 +271,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theCompanionKnowsNoClient() {
+  void theCompanionDoesNotDependOnTheClient() {
     noClasses()
         .should()
         .dependOnClassesThat(areOursAndOfNoneOf(List.of("companion", "wire")))
@@ -300,7 +300,7 @@ class ArchitectureTest {
     "console, activity http",
     "rpc, recording http error watch engine service"
   })
-  void aPackageOfTheCompanionKnowsOnlyTheOnesBelowIt(String name, String below) {
+  void aCompanionPackageDependsOnlyOnLowerPackages(String name, String below) {
     List<String> known = new ArrayList<>(List.of(COMPANION + "." + name));
     if (below != null) {
       Stream.of(below.split(" ", -1)).map(one -> COMPANION + "." + one).forEach(known::add);
@@ -322,7 +322,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theProgramUsesOnlyWhatUsersOfTheCompanionCanUse() {
+  void theCompanionProgramUsesOnlyThePublicCompanionApi() {
     List<String> known =
         List.of(
             COMPANION,
@@ -340,7 +340,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyOnePackageKnowsRatis() {
+  void onlyOnePackageDependsOnRatis() {
     noClasses()
         .that()
         .resideOutsideOfPackage(COMPANION + ".consensus.ratis")
@@ -351,7 +351,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void noPublicSignatureOfTheCompanionShowsALibrary() {
+  void noPublicCompanionSignatureExposesALibraryType() {
     classes()
         .that()
         .resideInAnyPackage(COMPANION, COMPANION + ".activity")
@@ -362,7 +362,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void noPublicSignatureShowsALibrary() {
+  void noPublicSignatureExposesALibraryType() {
     Set<String> exported = exportedToAll();
     assertThat(exported)
         .containsExactlyInAnyOrder(
@@ -479,7 +479,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void whatGrpcMayChangeIsUsedInOnePlace() {
+  void unstableGrpcApisAreUsedOnlyInTheAllowedPackages() {
     classes()
         .that()
         .resideOutsideOfPackages(MAY_USE_UNSTABLE_API)
@@ -575,7 +575,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void classesAreNamedForWhatTheyDo() {
+  void noClassNameContainsImplUtilOrHelper() {
     noClasses()
         .that()
         .resideOutsideOfPackage(WIRE)
@@ -585,7 +585,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void whatIsPublicForOurOwnUseIsHiddenFromTheJavadoc() throws IOException {
+  void methodsAnnotatedInternalAreHiddenFromTheJavadoc() throws IOException {
     List<JavaClass> marked =
         CLASSES.stream()
             .filter(

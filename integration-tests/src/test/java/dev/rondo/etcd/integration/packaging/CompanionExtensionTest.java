@@ -64,7 +64,7 @@ class CompanionExtensionTest {
 
   @Test
   @Order(2)
-  void aStaticClusterIsSharedByAllTestsAndAnyOtherIsNew() {
+  void aStaticClusterIsSharedAndAnInstanceClusterIsNewForEachTest() {
     try (Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
       assertThat(client.kv().get("orders/17")).isPresent();
     }
@@ -112,7 +112,7 @@ class CompanionExtensionTest {
 
   @Test
   @Order(5)
-  void nestedClassesHaveTheClusterOfTheClassAroundThem() {
+  void nestedClassesShareTheEnclosingClassCluster() {
     EngineTestKit.engine("junit-jupiter")
         .selectors(selectClass(Outer.class))
         .execute()
@@ -214,7 +214,7 @@ class CompanionExtensionTest {
   })
   @Order(8)
   @Timeout(300)
-  void reportsGoToTheFolderOfTheBuildTool(
+  void logsGoToTheBuildToolsOutputDirectory(
       String property, String buildFile, String folder, @TempDir Path project) throws Exception {
     Files.createFile(project.resolve(buildFile));
     var arguments = new ArrayList<>(List.of(property));
@@ -243,7 +243,7 @@ class CompanionExtensionTest {
   /** Limits files to 1 MiB, which has the same effect on a member as a full disk. */
   @Test
   @Order(6)
-  void aMemberWhoseDiskIsFullEnds(@TempDir Path directory) throws Exception {
+  void aMemberStopsWhenItsDiskIsFull(@TempDir Path directory) throws Exception {
     ProgramResult programResult =
         JavaProgram.run(
             JavaProgram.LIMIT,

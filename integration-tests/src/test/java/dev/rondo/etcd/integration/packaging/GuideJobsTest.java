@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the snippet of the guide that claims a job, for workers that die. */
 class GuideJobsTest {
   @Test
-  void theJobsOfTwoWorkersThatDieGoToTheNextOnes() {
+  void theJobsOfTwoDeadWorkersCanBeClaimedByAnotherWorker() {
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KvClient kv = etcd.kv();

@@ -208,7 +208,7 @@ class GuideTest {
   }
 
   @Test
-  void oneMoreMember() {
+  void addingAMember() {
     servers = CompanionCluster.builder().start();
     try (Etcd etcd = Etcd.builder().endpoints(servers.endpoints()).build()) {
       MemberAdded added = etcd.cluster().addLearner(peerUrl);
@@ -252,7 +252,7 @@ class GuideTest {
   }
 
   @Test
-  void aCompanionAtOneAddress() {
+  void aCompanionBehindALoadBalancer() {
     try (CompanionCluster cluster =
             CompanionCluster.builder().members(3).front(CompanionFront.CONNECTIONS).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.frontEndpoint().orElseThrow()).build()) {
@@ -322,7 +322,7 @@ class GuideTest {
   }
 
   @Test
-  void dataThatStays(@TempDir Path directory) {
+  void persistentCompanionData(@TempDir Path directory) {
     try (CompanionCluster cluster =
             CompanionCluster.builder()
                 .dataDir(directory)
@@ -426,7 +426,7 @@ class GuideTest {
   }
 
   @Test
-  void anObserverOfYourOwn() {
+  void aCustomCallObserver() {
     CallObserver observer = call -> end -> show(call.operation() + " took " + end.duration());
     try (Etcd etcd = Etcd.builder().endpoints(endpoints).observer(observer).build()) {
       etcd.kv().get("greeting");

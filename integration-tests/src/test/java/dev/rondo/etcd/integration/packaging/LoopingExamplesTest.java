@@ -137,7 +137,7 @@ class LoopingExamplesTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void allGoOnWhenTheLeaderIsKilledOrFrozen(EtcdBackend backend) throws Exception {
+  void allExamplesKeepRunningWhenTheLeaderIsKilledOrFrozen(EtcdBackend backend) throws Exception {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
         URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {

@@ -31,7 +31,8 @@ class ReadmeTest {
 
   @ParameterizedTest(name = "getting-started.md, program {index}")
   @MethodSource("programs")
-  void aProgramPrintsItsLineAndNothingElse(String code, @TempDir Path folder) throws Exception {
+  void theGettingStartedProgramPrintsOnlyItsExpectedOutput(String code, @TempDir Path folder)
+      throws Exception {
     try (HelloProgram hello = new HelloProgram(code, folder)) {
       ProgramResult result = run(HelloProgram.SOURCE, folder);
 

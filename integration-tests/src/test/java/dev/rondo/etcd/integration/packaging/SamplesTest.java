@@ -123,8 +123,7 @@ class SamplesTest {
 
   @ParameterizedTest
   @MethodSource(PAGES)
-  void anExampleThatIsNotRunByExamplesTestIsPartOfCodeThatIsRunElsewhere(DocumentedPage page)
-      throws IOException {
+  void everyExampleThatExamplesTestSkipsIsRunElsewhere(DocumentedPage page) throws IOException {
     DocumentedPage uncovered = page.only(each -> each.needsOwnSetup() || each.isMethod());
     for (Path path : RUN_ELSEWHERE) {
       String source = Files.readString(path);

@@ -31,7 +31,7 @@ class UserAgentTest {
   }
 
   @Test
-  void anApplicationPutsItsNameBeforeThat() throws Exception {
+  void aCustomUserAgentIsPrependedToTheDefault() throws Exception {
     UserAgents.assertAllBeginWith(
         "shop/1.2 ",
         endpoint -> {
@@ -43,7 +43,7 @@ class UserAgentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "two\nlines", "Bücher"})
-  void aNameMustFitIntoAHeader(String name) {
+  void rejectsAUserAgentThatIsNotAValidHeaderValue(String name) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Etcd.builder().userAgent(name))
         .withMessageStartingWith("userAgent must");

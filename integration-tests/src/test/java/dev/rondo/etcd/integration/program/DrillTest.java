@@ -48,7 +48,7 @@ class DrillTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"connections", "requests"})
-  void aClientOfTheFrontIsJudged(String kind) throws Exception {
+  void aClientBehindTheBuiltInLoadBalancerPasses(String kind) throws Exception {
     try (var drill =
             ServerProcess.start(
                 "drill",
@@ -69,7 +69,7 @@ class DrillTest {
   }
 
   @Test
-  void rondoWithItsDefaultsLeavesAnIsolatedLeaderAndASlowFollower() throws Exception {
+  void rondoWithDefaultSettingsPassesWithAnIsolatedLeaderAndASlowFollower() throws Exception {
     try (var drill =
             ServerProcess.start(
                 "drill", "--faults=leader-isolated,follower-slow", "--limit=6500ms");
@@ -111,7 +111,7 @@ class DrillTest {
 
   /** The client asks the console which member is slow, so the machine's speed does not matter. */
   @Test
-  void aClientThatLeavesASlowMemberPasses() throws Exception {
+  void aClientThatFailsOverFromASlowMemberPasses() throws Exception {
     try (var drill =
         ServerProcess.start(
             "drill", "--faults=follower-slow", "--length=4s", "--limit=1m", "--console-port=0")) {
@@ -144,7 +144,7 @@ class DrillTest {
   }
 
   @Test
-  void aDrillThatASignalEndsDoesNotPass() throws Exception {
+  void aDrillStoppedByASignalDoesNotPass() throws Exception {
     try (var drill = ServerProcess.start("drill")) {
       drill.endpoints();
 

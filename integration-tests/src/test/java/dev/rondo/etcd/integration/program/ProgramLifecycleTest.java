@@ -21,7 +21,7 @@ class ProgramLifecycleTest {
   @TempDir private Path folder;
 
   @Test
-  void threeMembersPrintOnlyTheBannerAndKeepTheirDataOverSignals() throws Exception {
+  void threeMembersPrintOnlyTheBannerExitCleanlyOnSignalsAndKeepTheirData() throws Exception {
     String[] flags = {"--members", "3", "--data-dir", folder.toString()};
     try (var server = ServerProcess.start(flags)) {
       assertThat(Curl.of(server).post("/v3/kv/put", "{'key':'YQ=='}")).endsWith("200");
@@ -53,7 +53,7 @@ class ProgramLifecycleTest {
   }
 
   @Test
-  void theLauncherArchivesClassesOnceAndAnswersAsEtcd() throws Exception {
+  void theLauncherCreatesItsClassArchiveOnceAndReportsAnEtcdVersion() throws Exception {
     var etcd = Files.createSymbolicLink(folder.resolve("etcd"), ServerProcess.LAUNCHER);
     var loaded = folder.resolve("loaded.log");
     var launcher =
@@ -74,13 +74,13 @@ class ProgramLifecycleTest {
   }
 
   @Test
-  void anUnknownFlagIsNamed() throws Exception {
+  void reportsAnUnknownFlag() throws Exception {
     assertThat(lastWords(2, ServerProcess.java(ServerProcess.JAR), "--member=3"))
         .startsWith("error: unknown flag --member\n--help lists the flags.");
   }
 
   @Test
-  void aPortInUseIsNamed() throws Exception {
+  void reportsAPortThatIsInUse() throws Exception {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var address = "127.0.0.1:" + taken.getLocalPort();
 
@@ -97,7 +97,7 @@ class ProgramLifecycleTest {
   }
 
   @Test
-  void aFolderWithoutPermissionIsNamed() throws Exception {
+  void reportsAnUnwritableDataDirectory() throws Exception {
     var jar = Files.copy(ServerProcess.JAR, folder.resolve("server.jar"));
     var data = Files.createDirectory(folder.resolve("data"));
     Command.run("chmod", "a+rx", folder.toString(), jar.toString());
@@ -114,7 +114,7 @@ class ProgramLifecycleTest {
   }
 
   @Test
-  void aFullHeapEndsTheProcess() throws Exception {
+  void exitsWhenTheHeapIsExhausted() throws Exception {
     var java = ServerProcess.java(ServerProcess.JAR, "env", "JDK_JAVA_OPTIONS=-Xmx64m");
     try (var server = new ServerProcess(java, "--quota-backend-bytes=8000000000")) {
       fill(server);
@@ -126,7 +126,7 @@ class ProgramLifecycleTest {
 
   /** A limit on the size of files fails writes as a full disk does, and needs no privileges. */
   @Test
-  void aDiskThatTakesNoMoreEndsTheProcess() throws Exception {
+  void exitsWhenADiskWriteFails() throws Exception {
     var java =
         ServerProcess.java(ServerProcess.JAR, "bash", "-c", "ulimit -f 6000; exec \"$@\"", "-");
     try (var server = new ServerProcess(java, "--data-dir=" + folder, "--snapshot-count=10")) {

@@ -20,7 +20,7 @@ class ProgramSetUpTest {
   @TempDir private Path folder;
 
   @Test
-  void aConfigFileWithTlsAPlainUrlAndMetricsIsServedAndBothReadyLinesFollow() throws Exception {
+  void servesTlsPlainAndMetricsUrlsFromAConfigFileAndPrintsBothReadyMessages() throws Exception {
     try (var certificates = Certificates.create()) {
       var text =
           """
@@ -51,7 +51,7 @@ class ProgramSetUpTest {
   }
 
   @Test
-  void theRulesOfANewerEtcdRefuseALeaseWithoutALogin() throws Exception {
+  void theEtcd37AuthRulesRejectAnUnauthenticatedLeaseGrant() throws Exception {
     try (var server =
         ServerProcess.start("--listen-client-urls=http://127.0.0.1:0", "--auth-rules=3.7")) {
       var curl = Curl.of(server);
@@ -64,7 +64,7 @@ class ProgramSetUpTest {
   }
 
   @Test
-  void aTokenEndsAfterTheTimeThatIsSet() throws Exception {
+  void aTokenExpiresAfterTheConfiguredTtl() throws Exception {
     var text = "listen-client-urls: http://127.0.0.1:0\nauth-token-ttl: 1\n";
     try (var server =
         ServerProcess.start(
@@ -91,7 +91,7 @@ class ProgramSetUpTest {
   }
 
   @Test
-  void allRefusalsAreToldAndNoFolderIsMade() throws Exception {
+  void reportsAllConfigurationErrorsAndCreatesNoDataDirectory() throws Exception {
     var data = folder.resolve("data");
     var text = "data-dir: " + data + "\nlisten-client-urls: 127.0.0.1\nauth-token: jwt\n";
     var file = Files.writeString(folder.resolve("etcd.yml"), text);

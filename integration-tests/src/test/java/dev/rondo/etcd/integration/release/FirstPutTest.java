@@ -92,19 +92,19 @@ class FirstPutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
-  void withMaven(String scheme) throws Exception {
+  void theGettingStartedProjectRunsWithMaven(String scheme) throws Exception {
     run(scheme, "pom.xml", start.block("xml", "<project>"), start.block("sh", " Hello"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
-  void withGradle(String scheme) throws Exception {
+  void theGettingStartedProjectRunsWithGradle(String scheme) throws Exception {
     OutsideProgram.GRADLE.require();
     run(scheme, "build.gradle.kts", start.block("kotlin", "plugins"), start.block("sh", "gradle"));
   }
 
   @Test
-  void theTestOfARecipeRunsWithTheDependenciesOfThePageOnTesting() throws Exception {
+  void aRecipeTestRunsWithTheDependenciesFromTheTestingGuide() throws Exception {
     Path folder = Files.createTempDirectory(home, "recipe");
     ManualPage testing = new ManualPage(start.file().resolveSibling("guide/testing.md"));
     ManualPage recipe = new ManualPage(start.file().resolveSibling("recipes/elected-job.md"));

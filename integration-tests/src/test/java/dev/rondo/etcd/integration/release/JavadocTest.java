@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @FullRun.Release
 class JavadocTest {
   @Test
-  void hasThePackagesForApplicationsAndNoOthers(@TempDir Path folder) throws Exception {
+  void documentsExactlyThePublicPackages(@TempDir Path folder) throws Exception {
     Terminal.inCloneAt(folder).run("mvn -Pjavadoc");
 
     assertThat(Files.readAllLines(folder.resolve("target/reports/apidocs/element-list")))

@@ -68,7 +68,7 @@ class ReleaseTest {
   }
 
   @Test
-  void onlyTheSecondCommandUploadsAndLeavesPublishingToTheOwner() {
+  void theReleaseUploadsOnceAndRequiresManualPublishing() {
     assertThat(uploads)
         .map(PortalStandIn.Upload::query)
         .singleElement()
@@ -153,7 +153,7 @@ class ReleaseTest {
   }
 
   @Test
-  void thePomsKeepWhatDecidesTheClassPathOfAnApplication() {
+  void thePomsKeepTheirExclusionsImportsAndGradleMetadataMarker() {
     assertThat(uploaded.text(file("rondo-client-wire", ".pom")))
         .containsPattern("<exclusion>\\s*<groupId>com.google.api.grpc<");
     assertThat(uploaded.text(file("rondo-client-shaded", ".pom")))
@@ -205,7 +205,7 @@ class ReleaseTest {
   }
 
   @Test
-  void theBillOfMaterialsNamesTheLibrariesThatShipAndNoneOfTheTests() {
+  void theBillOfMaterialsListsRuntimeLibrariesButNoTestLibraries() {
     JsonObject bill =
         JsonParser.parseString(uploaded.text(file("rondo-client", "-cyclonedx.json")))
             .getAsJsonObject();

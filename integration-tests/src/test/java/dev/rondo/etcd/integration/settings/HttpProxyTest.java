@@ -152,7 +152,7 @@ class HttpProxyTest {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("mistakes")
-  void aFailureNamesItsCauseAndTheProxy(ConnectionBuilder<Etcd> builder, String reason) {
+  void aFailureReportsItsCauseAndMentionsTheProxy(ConnectionBuilder<Etcd> builder, String reason) {
     try (Etcd etcd = builder.build()) {
       var failure =
           Polling.find(
@@ -164,7 +164,7 @@ class HttpProxyTest {
   }
 
   @Test
-  void callsEndEarlyIfTheProxyDeniesAccess() {
+  void callsFailFastIfTheProxyDeniesAccess() {
     try (Etcd etcd = proxied(plain).httpProxy("127.0.0.1:" + proxyPort).build()) {
       assertThatThrownBy(() -> etcd.kv().get("k"))
           .isInstanceOf(MisconfigurationException.class)

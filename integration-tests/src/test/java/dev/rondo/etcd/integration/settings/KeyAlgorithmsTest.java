@@ -58,7 +58,7 @@ class KeyAlgorithmsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"P_521", "ED25519"})
-  void aKeyThatOnlyTheHandshakeShowsFailsNoCall(KeyAlgorithm member) {
+  void callsSucceedIfTheServerKeyAlgorithmDiffersFromTheTrustedCa(KeyAlgorithm member) {
     try (Certificates certificates = Certificates.withKeys(KeyAlgorithm.P_256, member);
         EtcdCluster cluster = backend.cluster().tls(certificates).start()) {
       assertWorks(cluster, Tls.builder().trust(certificates.ca()));
@@ -66,7 +66,8 @@ class KeyAlgorithmsTest {
   }
 
   @Test
-  void anIssuerThatOnlyTheHandshakeShowsFailsNoCall(@TempDir Path folder) throws Exception {
+  void callsSucceedWithAnEd25519IntermediateCaSentOnlyInTheHandshake(@TempDir Path folder)
+      throws Exception {
     var ca = new CertificateBuilder().setIsCertificateAuthority(true);
     X509Bundle root = ca.copy().ecp256().subject("CN=root").buildSelfSigned();
     X509Bundle issuer =

@@ -77,7 +77,7 @@ class SavedSecretsTest {
 
   @ParameterizedTest
   @MethodSource("strings")
-  void stringsAreTriedAsGivenAndThenWithoutLineEnds(
+  void credentialsAreTriedAsGivenAndThenWithoutTrailingNewlines(
       String user, String password, String result, int requests) {
     assertThat(read(guarded.client().user(user, password))).isEqualTo(result);
     assertThat(logins.count()).isEqualTo(requests);
@@ -85,14 +85,14 @@ class SavedSecretsTest {
   }
 
   @Test
-  void aSupplierMayReturnLineEnds() {
+  void aSupplierMayReturnCredentialsWithTrailingNewlines() {
     var builder = guarded.client().userFrom(() -> UserPassword.of("shop\n", "sésame\n"));
 
     assertThat(read(builder)).isEqualTo("OK");
   }
 
   @Test
-  void theNextLoginStartsWithWhatWasAccepted() {
+  void theNextLoginFirstTriesThePasswordFormThatWasAccepted() {
     addUser("again", "sésame");
     try (Etcd etcd = guarded.client().user("again", "sésame\n").grpc(logins.tuning()).build()) {
       etcd.kv().get("a/1");
@@ -115,8 +115,8 @@ class SavedSecretsTest {
 
   @ParameterizedTest
   @MethodSource("files")
-  void filesNeedOneLogin(String before, String after, Charset charset, @TempDir Path folder)
-      throws IOException {
+  void credentialFilesWithABomOrTrailingNewlinesNeedOnlyOneLogin(
+      String before, String after, Charset charset, @TempDir Path folder) throws IOException {
     Path user = Files.write(folder.resolve("user"), (before + "shop" + after).getBytes(charset));
     Path password =
         Files.write(folder.resolve("password"), (before + "sésame" + after).getBytes(charset));

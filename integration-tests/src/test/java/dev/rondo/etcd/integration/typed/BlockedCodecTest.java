@@ -157,14 +157,14 @@ class BlockedCodecTest {
   }
 
   @Test
-  void aCacheThatCannotOpenNamesTheCodec() {
+  void openingACacheFailsAndBlamesABlockedCodec() {
     ETCD.kv().put("blocked/1", "paid");
 
     assertNamesTheCodec(() -> impatient("blocked/").cache());
   }
 
   @Test
-  void anOpenCacheWarnsOfTheCodecAndGoesOnWhenThatReturns() {
+  void anOpenCacheWarnsOfABlockedCodecAndResumesWhenItReturns() {
     try (TypedCache<Order> cache = impatient("later/").cache(options -> options.keepTrying())) {
       Revision put = ETCD.kv().put("later/1", "paid").header().revision();
 
@@ -181,7 +181,7 @@ class BlockedCodecTest {
   }
 
   @Test
-  void aDirectoryThatCannotLoadNamesTheCodec() {
+  void loadingAServiceDirectoryFailsAndBlamesABlockedCodec() {
     ETCD.kv().put("services/shop/1", "paid");
 
     try (ServiceDirectory<Order> directory =

@@ -61,7 +61,7 @@ class DecodedValuesTest {
   }
 
   @Test
-  void readsThemInEveryResult() {
+  void decodesValuesInGetPutIfAbsentAndTransactionResults() {
     kv.put(HOME, POINT.encode(new Point(1, 2)));
 
     assertThat(kv.get(HOME).map(DecodedValuesTest::value)).contains(new Point(1, 2));
@@ -78,7 +78,7 @@ class DecodedValuesTest {
   }
 
   @Test
-  void readsThemInWatchesAndCaches() {
+  void decodesValuesInWatchesAndCaches() {
     try (WatchIterator changes = kv.watchIterator(KeyRange.all(), options -> options.prevKv());
         KeyCache cache = kv.cache(KeyRange.all())) {
       kv.put(HOME, POINT.encode(new Point(1, 2)));

@@ -88,7 +88,7 @@ class TypedKvTest {
   }
 
   @Test
-  void writesReadsAndDeletesBelowItsPrefix() {
+  void writesReadsAndDeletesUnderItsPrefix() {
     Revision written = stock.put("apple", ONE).header().revision();
 
     assertThat(kv.get("stock/apple").orElseThrow().value().utf8()).isEqualTo("1");
@@ -207,7 +207,7 @@ class TypedKvTest {
   }
 
   @Test
-  void aKeyThatIsNoTextIsReportedAndLeadsPagesInNoCircle() {
+  void aNonUtf8KeyIsReportedAndDoesNotMakePagingLoop() {
     stock.put("a", ONE);
     kv.put(Bytes.utf8("stock/").append(Bytes.of((byte) 0xfe)), CODEC.encode(ONE));
     kv.put(Bytes.utf8("stock/").append(Bytes.of((byte) 0xff)), CODEC.encode(ONE));
@@ -225,7 +225,7 @@ class TypedKvTest {
   }
 
   @Test
-  void anErrorOfTheCodecCostsOneValue() {
+  void anErrorThrownByTheCodecAffectsOnlyThatValue() {
     Codec<String> deep =
         Codec.of(
             Bytes::utf8,
@@ -421,7 +421,7 @@ class TypedKvTest {
   }
 
   @Test
-  void badArgumentsAreNamed() {
+  void invalidArgumentsAreReportedByName() {
     assertThatThrownBy(() -> kv.typed("", CODEC)).hasMessageStartingWith("prefix must");
     assertThatThrownBy(() -> stock.get("")).hasMessageStartingWith("key must");
     assertThatThrownBy(() -> stock.page(0)).hasMessageStartingWith("limit must");

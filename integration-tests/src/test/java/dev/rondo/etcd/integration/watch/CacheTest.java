@@ -101,7 +101,7 @@ class CacheTest {
   }
 
   @Test
-  void readsItsOwnWritesWhoeverWrites() throws InterruptedException {
+  void eachConcurrentWriterSeesItsWriteAfterAwaitingItsRevision() throws InterruptedException {
     var failures = new CopyOnWriteArrayList<Throwable>();
     try (KeyCache cache = client.kv().cache(range())) {
       List<Thread> threads = new ArrayList<>();
@@ -185,7 +185,7 @@ class CacheTest {
   }
 
   @Test
-  void goesOnWhereItWasAfterACut() {
+  void servesOldValuesWhileDisconnectedAndCatchesUpAfterwards() {
     put("a", "1");
     try (KeyCache cache = client.kv().cache(range())) {
       cutOff();
@@ -202,7 +202,7 @@ class CacheTest {
   }
 
   @Test
-  void survivesCompactionWhileItIsCutOff() {
+  void survivesACompactionWhileDisconnected() {
     put("stays", "1");
     put("changes", "1");
     put("goes", "1");
@@ -231,7 +231,7 @@ class CacheTest {
   }
 
   @Test
-  void showsTransactionsAsAWhole() {
+  void appliesEachTransactionAtomically() {
     try (KeyCache cache = client.kv().cache(range())) {
       List<Integer> sizes = new CopyOnWriteArrayList<>();
       cache.onChange(batch -> sizes.add(cache.snapshot().map().size()));
@@ -254,7 +254,7 @@ class CacheTest {
   }
 
   @Test
-  void isNoLargerThanItMayBe() {
+  void failsIfTheRangeExceedsMaxKeys() {
     for (int i = 0; i < 5; i++) {
       put(Integer.toString(i), "x");
     }
@@ -279,7 +279,7 @@ class CacheTest {
   }
 
   @Test
-  void aListenerThatThrowsHurtsNobody() {
+  void aListenerThatThrowsDoesNotAffectTheCacheOrOtherListeners() {
     var copy = new Copy();
     List<Throwable> errors = new CopyOnWriteArrayList<>();
     try (KeyCache cache = client.kv().cache(range())) {
@@ -330,7 +330,7 @@ class CacheTest {
 
   @Test
   @Measured
-  void closingIsPromptWhileNothingIsInReach() {
+  void closesPromptlyWhileEtcdIsUnreachable() {
     KeyCache cache = client.kv().cache(range());
     CompletableFuture<CacheSnapshot> waiting = cache.whenAtLeast(Revision.of(Long.MAX_VALUE));
     cutOff();

@@ -62,7 +62,7 @@ class CacheUnderFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void isAlwaysWhatTheStoreWasAtItsRevision(long seed) throws Exception {
+  void everySnapshotMatchesTheStoreAtItsRevision(long seed) throws Exception {
     rig.start(PARTITIONABLE);
     Etcd client = rig.connect();
     Random random = new Random(seed);

@@ -56,7 +56,7 @@ class FailingListenerTest {
   }
 
   @Test
-  void theWarningAboutABatchNamesItsFirstAndLastRevision() {
+  void theWarningForAFailedBatchIncludesItsFirstAndLastRevision() {
     Revision first = writeChanges();
 
     watchFrom(first, batch -> batch.events().forEach(this::handle));
@@ -99,7 +99,7 @@ class FailingListenerTest {
   }
 
   @Test
-  void theListenersOfACacheHaveBothForms() {
+  void aCacheListenerContinuesAfterAFailedChangeOnlyWithForEachChange() {
     Consumer<CacheChange> handle =
         change -> handled.add(((CacheChange.Put) change).value(Codec.int64()));
     try (KeyCache cache = kv.cache(KeyRange.prefix("n/"))) {

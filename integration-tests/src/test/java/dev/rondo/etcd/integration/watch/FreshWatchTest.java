@@ -59,7 +59,7 @@ class FreshWatchTest {
 
   @ParameterizedTest
   @EnumSource(names = {"FROZEN", "ISOLATED", "BEHIND", "HUNG_DISK"})
-  void aWatchACacheALockAndADirectoryLeaveTheirFollower(Fault fault) {
+  void watchesCachesLocksAndDirectoriesFailOverFromAFaultyFollower(Fault fault) {
     start(fault);
     HeldLock held = other.coordination().lock("job").acquire(PATIENCE);
     other.kv().put("services/orders/a", "up");
@@ -109,7 +109,7 @@ class FreshWatchTest {
   }
 
   @Test
-  void aCacheSaysThatItsOnlyMemberHasAHungDisk() {
+  void aCacheBecomesStaleWhileItsOnlyMemberHasAHungDisk() {
     start(HUNG_DISK);
     List<CacheState> states = new CopyOnWriteArrayList<>();
     KeyCache cache = client.kv().cache(RANGE);

@@ -62,7 +62,7 @@ class HiddenSlotsTest {
   }
 
   @Test
-  void aListenerThatRepairsItsFolderComesToRest() {
+  void aListenersExactlyOnceWritesDoNotRetriggerItForever() {
     List<Revision> repairs = new CopyOnWriteArrayList<>();
     Watch watch =
         once.watch(
@@ -108,7 +108,7 @@ class HiddenSlotsTest {
   }
 
   @Test
-  void pagesOfTheContentsNeitherHaveNorCountSlots() {
+  void pagedSnapshotsNeitherIncludeNorCountSlots() {
     for (String key : List.of("a", "b", "c", "slots/1", "slots/2", "slots/3", "y", "z")) {
       member.kv().put(folder + key, "");
     }

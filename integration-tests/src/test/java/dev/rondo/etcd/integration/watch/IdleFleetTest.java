@@ -61,7 +61,7 @@ class IdleFleetTest {
   }
 
   @Test
-  void noStreamMovesAndEachClientCostsOneRequestASecond() {
+  void noWatchFailsOverAndEachClientSendsAboutOneRequestPerSecond() {
     double requests = -requests();
     Duration cpu = cpu();
     long lines = logLines();
@@ -83,7 +83,7 @@ class IdleFleetTest {
   }
 
   @Test
-  void besideTwentyBusyLoopsMovesAreRareAndNoLeaseIsLost() throws Exception {
+  void underCpuLoadWatchFailoversAreRareAndNoLeaseIsLost() throws Exception {
     List<KeptLease> leases =
         fleet.stream().map(each -> each.leases().keep(Duration.ofSeconds(10))).toList();
 

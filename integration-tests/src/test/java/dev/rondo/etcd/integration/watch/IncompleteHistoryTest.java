@@ -113,7 +113,7 @@ class IncompleteHistoryTest {
   }
 
   @Test
-  void aCacheDropsTheKey() {
+  void aCacheDropsAKeyDeletedAtTheCompactionRevision() {
     KeyCache cache = kv.cache(KeyRange.all());
     link.refuse();
     await().until(() -> cache.state() == CacheState.DISCONNECTED);
@@ -137,7 +137,7 @@ class IncompleteHistoryTest {
   }
 
   @Test
-  void aWatchFromThatRevisionDoesNotMissTheDelete() {
+  void aWatchStartingAtTheCompactionRevisionDoesNotMissTheDelete() {
     Revision deleted = deleteAndCompactThere();
 
     kv.watch(KeyRange.all(), options -> options.startRevision(deleted), heard);
@@ -174,7 +174,7 @@ class IncompleteHistoryTest {
   }
 
   @Test
-  void aWatchThatCannotMissADeleteStartsAtTheCompaction() {
+  void aWatchThatIgnoresDeletesOrStartsAfterTheCompactionRevisionSucceeds() {
     Revision compacted = compactAt(put("first"));
     put("second");
     RecordedEvents puts = new RecordedEvents();
@@ -189,7 +189,7 @@ class IncompleteHistoryTest {
   }
 
   @Test
-  void aWaiterGetsTheLockThatWasReleased() {
+  void aWaiterAcquiresALockReleasedAtTheCompactionRevision() {
     HeldLock held = member.client().coordination().lock(prefix + "lock").acquire(PATIENCE);
     CompletableFuture<HeldLock> waiter =
         client.coordination().lock(prefix + "lock").acquireAsync(Duration.ofMinutes(1));
@@ -228,7 +228,7 @@ class IncompleteHistoryTest {
 
   /** A stream has more watches than the 128 notices that etcd queues for it. */
   @Test
-  void eachOfManyWatchesHearsOfACompaction() {
+  void eachOfManyDisconnectedWatchesReportsTheCompaction() {
     List<Watch> watches = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       watches.add(kv.watch(KeyRange.all(), batch -> {}));

@@ -133,7 +133,7 @@ class KeepTryingCacheTest {
   }
 
   @Test
-  void keepsItsContentsDuringALaterRefusalAndThenReportsTheDifference() {
+  void keepsItsContentsWhileAccessIsDeniedAndThenReportsTheDifference() {
     root.kv().put("a/old", "value");
     try (Etcd alice = guarded.alice()) {
       TypedCache<String> cache = open(alice, "a/");

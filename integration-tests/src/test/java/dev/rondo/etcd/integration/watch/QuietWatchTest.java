@@ -60,7 +60,7 @@ class QuietWatchTest {
 
   @ParameterizedTest
   @MethodSource("draining")
-  void aRollingRestartWithPasswords(EtcdBackend backend) {
+  void resumesAfterACompactionAndARollingRestartWithAuthentication(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3));
         Etcd alice = guarded.alice();
         Etcd root = guarded.root()) {
@@ -80,7 +80,7 @@ class QuietWatchTest {
   /** Caches and the waiters for a lock have such a watch, for which etcd withholds all progress. */
   @ParameterizedTest
   @MethodSource("draining")
-  void aRestartWithTlsBesideAWatchThatStartsAfterTheLastWrite(EtcdBackend backend) {
+  void resumesAfterACompactionAndATlsRestartAlongsideAFutureRevisionWatch(EtcdBackend backend) {
     try (Certificates certificates = Certificates.create();
         EtcdCluster cluster = backend.cluster().tls(certificates).start();
         Etcd etcd =
@@ -102,7 +102,7 @@ class QuietWatchTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aCertificateChange(EtcdBackend backend) {
+  void resumesAfterACompactionAndACertificateChange(EtcdBackend backend) {
     try (Certificates certificates = Certificates.create();
         EtcdCluster cluster = backend.cluster().tls(certificates).start();
         Etcd etcd =
@@ -122,7 +122,7 @@ class QuietWatchTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aProxyThatCutsIdleStreams(EtcdBackend backend) {
+  void resumesAfterACompactionWhenAProxyClosesIdleStreams(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
         Haproxy proxy =
             Haproxy.start(cluster, options -> options.http2().idleTimeout(ofSeconds(2)));

@@ -31,7 +31,7 @@ class ReactorTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
-  void eachChangeArrivesOnceThroughPausesAndTheLossOfItsMember(EtcdBackend backend) {
+  void deliversEachChangeOnceDespiteBackpressureAndAMemberFailure(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KvClient kv = etcd.kv().with(call -> call.exactlyOnce(true));

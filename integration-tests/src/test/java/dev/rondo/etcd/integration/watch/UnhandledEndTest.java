@@ -98,7 +98,7 @@ class UnhandledEndTest {
   }
 
   @Test
-  void aWatchWithALambdaWarnsWithItsRangeTheReasonAndTheCure() {
+  void aWatchWithoutAnEndHandlerLogsItsRangeTheReasonAndAdvice() {
     RecordedEvents handled = new RecordedEvents();
     alice.kv().watch(KeyRange.prefix("a/handled/"), handled);
     alice.kv().namespace("a/").watch(KeyRange.prefix("orders/"), batch -> {});
@@ -118,7 +118,7 @@ class UnhandledEndTest {
   }
 
   @Test
-  void aTypedListenerWithAHandlerGetsTheReasonInstead() {
+  void aTypedListenerWithAnEndHandlerGetsTheReasonAndNoWarningIsLogged() {
     CompletableFuture<EtcdException> ofWatch = new CompletableFuture<>();
     CompletableFuture<EtcdException> ofCache = new CompletableFuture<>();
     TypedKv<String> orders = alice.kv().typed("a/orders/", Codec.utf8());
@@ -163,7 +163,7 @@ class UnhandledEndTest {
   }
 
   @Test
-  void aGroupAndTheObserverOfAnElectionWarnWhenTheyAreRefused() {
+  void aGroupAndAnElectionObserverWarnWhenPermissionIsDenied() {
     alice.coordination().group("a/workers").onChange(members -> {});
     alice.coordination().election("a/scheduler").observe(leader -> {});
 
@@ -177,7 +177,7 @@ class UnhandledEndTest {
   }
 
   @Test
-  void aWatchWhoseLoginIsRefusedSaysSoAndGoesOnAfterwards() {
+  void aWatchWarnsOnceIfItsLoginIsRejectedAndResumesLater() {
     RecordedEvents heard = new RecordedEvents();
     alice.kv().watch(ORDERS, heard);
 
@@ -240,7 +240,7 @@ class UnhandledEndTest {
   }
 
   @Test
-  void closingTheClientIsNoReasonToWarn() {
+  void closingTheClientLogsNoWarning() {
     RecordedEvents last = new RecordedEvents();
     alice.kv().watch(ORDERS, batch -> {});
     KeyCache cache = alice.kv().cache(ORDERS);

@@ -23,7 +23,7 @@ class WatchAuthTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aWatchThatIsDeniedDisturbsNoOther(EtcdBackend backend) {
+  void aDeniedWatchDoesNotAffectOtherWatches(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend);
         var alice = guarded.alice()) {
       var heard = new RecordedEvents();
@@ -48,7 +48,7 @@ class WatchAuthTest {
    */
   @ParameterizedTest
   @MethodSource("backends")
-  void aWatchGoesOnThoughItsTokenIsRefusedWhenItIsCutOff(EtcdBackend backend) {
+  void aWatchResumesIfItsTokenIsOutdatedWhenItReconnects(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend.cluster().proxied());
         var alice = guarded.alice();
         var root = guarded.root()) {

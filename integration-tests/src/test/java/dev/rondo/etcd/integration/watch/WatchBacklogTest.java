@@ -69,7 +69,7 @@ class WatchBacklogTest {
   /** Many values overflow etcd's queue for the stream, and it then serves watches in any order. */
   @ParameterizedTest(name = "{0} values of {1} bytes at {2} Mbit/s")
   @CsvSource({"200, 100000, 8", "4000, 4000, 4"})
-  void stalenessCountsTheEventsThatWait(int values, int bytes, int megabits) {
+  void stalenessAccountsForEventsQueuedOnASlowNetwork(int values, int bytes, int megabits) {
     try (EtcdCluster cluster = backend.cluster().members(1).proxied().start();
         Etcd writer = Etcd.builder().endpoints(cluster.leader().directEndpoint()).build();
         Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {

@@ -55,7 +55,7 @@ class WatchCountTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void tenThousandWatchesThatWereClosedLeaveNothing(EtcdBackend backend)
+  void tenThousandClosedWatchesLeakNothingOnTheClientOrServer(EtcdBackend backend)
       throws IOException, InterruptedException {
     try (var cluster = backend.cluster().start();
         var client = Etcd.builder().endpoints(cluster.endpoints()).build()) {

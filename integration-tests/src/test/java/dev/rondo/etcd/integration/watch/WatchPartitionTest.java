@@ -50,7 +50,7 @@ class WatchPartitionTest {
 
   @ParameterizedTest
   @EnumSource
-  void aWatchOnAnIsolatedMemberSaysSoAndHearsTheRestLater(MemberRole role) {
+  void aWatchOnAnIsolatedMemberReportsDisconnectedAndCatchesUpLater(MemberRole role) {
     EtcdMember member = role.in(rig.start(PARTITIONABLE));
     Watch watch = watch(rig.connect(member));
     Etcd others = rig.connect(rig.others(member));
@@ -72,7 +72,7 @@ class WatchPartitionTest {
   }
 
   @Test
-  void aWatchOnALeaderThatIsLostHearsTheNextChangeOnceFromAnother() {
+  void aWatchFailsOverFromAKilledLeaderAndDeliversTheNextChangeOnce() {
     EtcdMember leader = LEADER.in(rig.start(PARTITIONABLE));
     Etcd client = rig.connect(leader);
     Watch watch = watch(client);

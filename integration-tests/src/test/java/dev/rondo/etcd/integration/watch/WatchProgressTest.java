@@ -91,7 +91,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void aQuietWatchIsToldOfProgressAtTheIntervalOfTheServer() {
+  void anIdleWatchReceivesProgressAtTheServersInterval() {
     Revision now = put("other");
     long start = System.nanoTime();
     watch(options -> {});
@@ -103,7 +103,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void progressFollowsWhatIsWrittenWhetherTheWatchWantsItOrNot() {
+  void progressAdvancesWithWritesOutsideTheWatchedRange() {
     Watch watch = watch(options -> {});
 
     for (int i = 0; i < 5; i++) {
@@ -118,7 +118,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void progressIsToldOnceTheWatchHasCaughtUpAndNotBefore() {
+  void reportsProgressOnlyAfterTheWatchHasCaughtUp() {
     Revision first = put(prefix + "0");
     Revision last = putMany(1_500);
 
@@ -131,7 +131,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void progressIsToldThoughNothingMatches() {
+  void reportsProgressEvenIfAllEventsAreFilteredOut() {
     Revision first = put(prefix + "0");
     Revision last = putMany(1_500);
 
@@ -153,7 +153,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void whatWasToldAndItsProgressAreNotToldAgainByAMemberThatWasRestarted() {
+  void repeatsNoEventsAndKeepsProgressCorrectAfterMemberRestarts() {
     watch(options -> {});
     put(prefix + "0");
     put(prefix + "1");

@@ -35,7 +35,7 @@ class WatchRefreshTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void theProgressThatTheClientAsksForReachesOneWatchAndMany(EtcdBackend backend) {
+  void automaticProgressRequestsAdvanceOneOrManyIdleWatches(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd one = Etcd.builder().endpoints(cluster.endpoints()).build();
         Etcd many = Etcd.builder().endpoints(cluster.endpoints()).build()) {

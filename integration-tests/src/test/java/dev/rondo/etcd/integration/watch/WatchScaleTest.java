@@ -43,7 +43,7 @@ class WatchScaleTest {
   private final AtomicInteger writes = new AtomicInteger();
 
   @Test
-  void manyWatchesMissAndDoubleNothingWhileTheLeaderIsLostAndReturns() throws Exception {
+  void manyWatchesNeitherMissNorRepeatEventsAcrossALeaderRestart() throws Exception {
     try (var cluster = CompanionCluster.builder().members(3).start()) {
       var leader = cluster.leader();
       var wires = cluster.members().stream().map(WireMember::of).toList();

@@ -42,7 +42,7 @@ class WatchSnapshotTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
-  void aWatchOfOldRevisionsHearsAllFromAFollowerThatWasRestoredFromASnapshot(EtcdBackend backend)
+  void aWatchReceivesTheFullHistoryFromAFollowerThatCaughtUpByRaftSnapshot(EtcdBackend backend)
       throws IOException {
     var heard = new RecordedEvents();
     var later = new RecordedEvents();

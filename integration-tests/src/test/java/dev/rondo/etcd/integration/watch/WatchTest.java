@@ -113,7 +113,7 @@ class WatchTest {
   }
 
   @Test
-  void manyWatchesHearOfTheirRangesOnly() {
+  void manyWatchesEachReceiveOnlyEventsInTheirRange() {
     var heards = new ArrayList<RecordedEvents>();
     for (int i = 0; i < 20; i++) {
       var one = new RecordedEvents();
@@ -138,7 +138,7 @@ class WatchTest {
   }
 
   @Test
-  void tellsTheHeadersOfItsFirstCreationAndOfEachBatch() throws InterruptedException {
+  void exposesTheResponseHeadersOfItsFirstCreationAndOfEachBatch() throws InterruptedException {
     var before = past.kv().put(prefix + "key", "0").header();
     var batches = new LinkedBlockingQueue<WatchBatch>();
     var watch =
@@ -171,7 +171,7 @@ class WatchTest {
   }
 
   @Test
-  void aCutConnectionLosesAndDoublesNothing() {
+  void neitherMissesNorRepeatsEventsWhenConnectionsAreCut() {
     var watch = watch(options -> {});
 
     cutAll();
@@ -190,7 +190,7 @@ class WatchTest {
   }
 
   @Test
-  void aWatchThatIsCancelledBeforeItIsCreatedHearsNothing() {
+  void aWatchCancelledBeforeItIsCreatedDeliversNothing() {
     rig.cluster().members().forEach(member -> member.proxy().refuse());
     var created = client.kv().async().watch(KeyRange.prefix(prefix), heard);
 
@@ -203,7 +203,7 @@ class WatchTest {
   }
 
   @Test
-  void aWatchThatIsClosedWhileItIsQuietHearsNothing() {
+  void aWatchClosedWhileIdleDeliversNothing() {
     var watch = watch(options -> {});
 
     watch.close();
@@ -215,7 +215,7 @@ class WatchTest {
   }
 
   @Test
-  void aWatchThatIsClosedWhileChangesComeHearsNoMoreOfThem() throws InterruptedException {
+  void aWatchClosedDuringWritesDeliversAtMostOneMoreBatch() throws InterruptedException {
     var watch = watch(options -> {});
     var iterated = client.kv().watchIterator(KeyRange.prefix(prefix));
     var writer =
@@ -263,7 +263,7 @@ class WatchTest {
   }
 
   @Test
-  void aWatchHearsAllThatItMissedWhileAllMembersWereOutOfReach() {
+  void catchesUpOnEventsMissedWhileAllMembersWereUnreachable() {
     var watch = watch(options -> {});
     put("key", "0");
     heard.awaitChanges(1);
@@ -282,7 +282,7 @@ class WatchTest {
   }
 
   @Test
-  void aCompactedStartEndsTheWatchAndSaysWhatIsLeft() {
+  void aCompactedStartRevisionEndsTheWatchAndReportsTheCompactionRevision() {
     Revision first = put("key", "0");
     Revision last = put("key", "1");
     compact(last);
@@ -295,7 +295,7 @@ class WatchTest {
   }
 
   @Test
-  void aCompactedStartIsResyncedIfThatIsWanted() {
+  void aCompactedStartRevisionCausesAResyncIfRequested() {
     Revision first = put("a", "0");
     put("b", "1");
     Revision last = put("a", "2");
@@ -317,7 +317,7 @@ class WatchTest {
   }
 
   @Test
-  void aWatchThatWasCutOffForTooLongTellsWhatItHadAndEnds() {
+  void aWatchEndsIfEventsThatItMissedWhileDisconnectedAreCompacted() {
     watch(options -> {});
     put("key", "0");
     heard.awaitChanges(1);
@@ -334,7 +334,7 @@ class WatchTest {
   }
 
   @Test
-  void afterTheCloseOfTheClientWatchesAreOverAndNewOnesRefused() {
+  void closingTheClientEndsItsWatchesAndRejectsNewWatches() {
     var watch = watch(options -> {});
     var iterated = client.kv().watchIterator(KeyRange.prefix(prefix));
 
@@ -360,7 +360,7 @@ class WatchTest {
   }
 
   @Test
-  void theLossOfTheLeaderLosesNothing() {
+  void missesNoEventsWhenTheLeaderIsKilled() {
     var watch = watch(options -> {});
     put("key", "0");
     EtcdMember leader = rig.cluster().awaitLeader();
@@ -382,7 +382,7 @@ class WatchTest {
   }
 
   @Test
-  void filtersAreTheServers() {
+  void noPutsAndNoDeletesFilterEvents() {
     var deletes = new RecordedEvents();
     watch(WatchOptions::noDeletes);
     client.kv().watch(KeyRange.prefix(prefix), WatchOptions::noPuts, deletes);
@@ -399,7 +399,7 @@ class WatchTest {
   }
 
   @Test
-  void aWatchIsCreatedOnceForItsUserAndEachBreakIsTold() {
+  void aReconnectIsReportedAsAnEventButTheCreationIsNot() {
     var created = new AtomicInteger();
     var future = client.kv().async().watch(KeyRange.prefix(prefix), heard);
     var counted = future.thenAccept(watch -> created.incrementAndGet());
@@ -437,7 +437,7 @@ class WatchTest {
   }
 
   @Test
-  void progressIsToldWhenItIsAskedFor() {
+  void requestProgressAdvancesTheRevisionWithoutAnEvent() {
     assumeVersion(rig.backend().version().isAtLeast(3, 5), "3.5 or newer");
     Watch watch = client.kv().watch(KeyRange.prefix(prefix), heard);
     Revision other = client.kv().put("other", "1").header().revision();
@@ -457,7 +457,8 @@ class WatchTest {
   }
 
   @Test
-  void watchesThatComeAndGoWhileConnectionsAreCutEndCleanly() throws InterruptedException {
+  void openingAndClosingWatchesDuringReconnectsDoesNotAffectAnotherWatch()
+      throws InterruptedException {
     watch(options -> {});
     var threads = new ArrayList<Thread>();
     for (int t = 0; t < 4; t++) {
@@ -486,7 +487,7 @@ class WatchTest {
   }
 
   @Test
-  void closingAWatchAndThenTheClientIsNoFailure() {
+  void closingAWatchAndThenTheClientReportsNoFailure() {
     for (int i = 0; i < 20; i++) {
       try (var other = Etcd.builder().endpoints(rig.cluster().endpoints()).build()) {
         var watch = other.kv().watch(KeyRange.prefix(prefix), heard);
@@ -501,7 +502,7 @@ class WatchTest {
   }
 
   @Test
-  void manyWatchesThatComeBackWhileTheyAreClosedAreAllOver() {
+  void closingManyWatchesAndTheClientDuringReconnectsStopsEveryWatch() {
     var heards = new ArrayList<RecordedEvents>();
     var watches = new ArrayList<Watch>();
     for (int i = 0; i < 400; i++) {
@@ -539,7 +540,7 @@ class WatchTest {
 
   @Test
   @Measured
-  void closingIsPromptWhileNothingIsInReach() {
+  void closesPromptlyWhileEtcdIsUnreachable() {
     var watch = watch(options -> {});
     rig.cluster().members().forEach(member -> member.proxy().refuse());
     await().until(() -> watch.state() == WatchState.DISCONNECTED);
@@ -555,7 +556,7 @@ class WatchTest {
   }
 
   @Test
-  void aBatchThatIsLargerThanAnyMessageArrivesWhole() {
+  void aBatchLargerThanMaxResponseBytesIsDeliveredCompletely() {
     String large = "x".repeat(1_000_000);
     Revision first = put("0", large);
     for (int i = 1; i < 8; i++) {
@@ -579,7 +580,7 @@ class WatchTest {
 
   /** etcd sends one event in one message, whatever its size. */
   @Test
-  void anEventThatIsLargerThanTheClientTakesEndsItsWatchAndNoOther() {
+  void anEventLargerThanMaxResponseBytesEndsOnlyItsOwnWatch() {
     var others = new ArrayList<RecordedEvents>();
     try (var small =
         Connection.builder()
@@ -611,7 +612,7 @@ class WatchTest {
    * earlier.
    */
   @Test
-  void aHistoryInFragmentsThatAreLargerThanTheClientTakesEndsTheWatch() {
+  void historyFragmentsLargerThanMaxResponseBytesEndTheWatch() {
     Revision first = put("0", "x".repeat(400_000));
     for (int i = 1; i < 8; i++) {
       put(Integer.toString(i), "x".repeat(400_000));
@@ -632,7 +633,7 @@ class WatchTest {
   }
 
   @Test
-  void aRevisionThatNeverComesIsAcceptedAtOnceAndDisturbsNobody() {
+  void aFarFutureStartRevisionIsAcceptedAndDoesNotAffectOtherWatches() {
     var never = new RecordedEvents();
     watch(options -> {});
 
@@ -672,7 +673,7 @@ class WatchTest {
   }
 
   @Test
-  void aSlowListenerHoldsWhatItsBufferTakesAndLosesNothing() {
+  void aSlowListenerMissesNoEventsAndDoesNotBlockOtherWatches() {
     var goOn = new CountDownLatch(1);
     var quick = new RecordedEvents();
     var slow =
@@ -700,7 +701,7 @@ class WatchTest {
   }
 
   @Test
-  void whatIsIteratedOverIsTheHistory() {
+  void anIteratorReturnsEachEventOnceAndInOrderAcrossReconnects() {
     Revision first = put("key", "0");
     try (var changes =
         client

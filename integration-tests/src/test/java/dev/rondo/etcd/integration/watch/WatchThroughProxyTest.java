@@ -81,7 +81,7 @@ class WatchThroughProxyTest {
   }
 
   @Test
-  void aResponseThatIsTooLargeForTheProxyIsNotTakenForARefusedRequest() {
+  void aWriteWhoseResponseIsTooLargeForTheProxyHasAnUnknownOutcome() {
     try (GrpcProxy proxy =
             GrpcProxy.start(shared.cluster(), "--max-send-bytes=8000", "--max-recv-bytes=10000");
         Etcd client = Etcd.builder().endpoints(proxy.endpoint()).build()) {
@@ -100,7 +100,7 @@ class WatchThroughProxyTest {
   }
 
   @Test
-  void cachesGoOnWhenAProxyAndAMemberAreKilled() {
+  void cachesKeepUpdatingWhenAProxyAndAMemberAreKilled() {
     EtcdCluster cluster = shared.cluster();
     EtcdMember lost = cluster.leader();
     try (GrpcProxy first = GrpcProxy.start(cluster);

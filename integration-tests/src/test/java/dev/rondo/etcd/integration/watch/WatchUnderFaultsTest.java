@@ -74,7 +74,7 @@ class WatchUnderFaultsTest {
   }
 
   @Test
-  void eachWatchHearsTheExactHistoryOfItsRange() {
+  void eachWatchReceivesTheExactHistoryOfItsRange() {
     EtcdCluster cluster = rig.start(PARTITIONABLE);
     List<Watch> watches = watch(rig.connect().kv().async());
     rig.afterTest(writer::shutdownNow);

@@ -39,7 +39,7 @@ class AddressCodecPropertyTest extends ParserContract {
   }
 
   @Property(seed = SEED, tries = 100)
-  void readsWhatItWrites(
+  void anAddressSurvivesEncodingAndDecoding(
       @ForAll boolean isIpV6,
       @ForAll @IntRange(min = 1, max = 65535) int port,
       @ForAll String name,

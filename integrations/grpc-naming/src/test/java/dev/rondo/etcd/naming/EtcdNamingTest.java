@@ -84,7 +84,7 @@ class EtcdNamingTest {
   }
 
   @Test
-  void theSnippetOfThePageWorks() throws IOException {
+  void theSnippetInTheManualWorks() throws IOException {
     Server server = one.server;
     String host = "orders.test";
 
@@ -111,7 +111,7 @@ class EtcdNamingTest {
   }
 
   @Test
-  void aServerGetsItsShareAndLeavesBeforeItsPortCloses() throws InterruptedException {
+  void aServerGetsItsShareOfCallsAndDeregistersBeforeItShutsDown() throws InterruptedException {
     Thread closing = new Thread(register("orders", one)::close);
     register("orders", other);
     ManagedChannel channel = channel("etcd:///orders");
@@ -150,14 +150,14 @@ class EtcdNamingTest {
     "a_b, etcd:a_b",
     "\"grüß\" 1%?, etcd:///%22gr%C3%BC%C3%9F%22%201%25%3F"
   })
-  void anyNameCanBeATarget(String service, String target) {
+  void serviceNamesWithSpecialCharactersWorkAsTargets(String service, String target) {
     register(service, one);
 
     assertThat(one.shareOfTenCalls(channel(target))).isEqualTo(10);
   }
 
   @Test
-  void badEntriesAreSkippedWithOneLineEach() {
+  void skipsBadEntriesAndLogsEachOnce() {
     etcd.kv().put("services/orders/no-json", "secret");
     etcd.kv().put("services/orders/no-address", "{\"Op\":0}");
     put("unknown-host", "unknown.invalid:80");
@@ -223,7 +223,7 @@ class EtcdNamingTest {
   }
 
   @Test
-  void tlsExpectsTheServiceOrTheAuthorityOfTheChannel() throws IOException {
+  void tlsVerifiesTheServiceNameUnlessTheChannelOverridesItsAuthority() throws IOException {
     try (Certificates certificates = Certificates.create()) {
       CertificateFiles files = certificates.dns("orders");
       var tls = TlsChannelCredentials.newBuilder().trustManager(certificates.ca().toFile()).build();
@@ -306,7 +306,7 @@ class EtcdNamingTest {
   }
 
   @Test
-  void mistakesAreRefusedEarly() {
+  void rejectsBadTargetsAReservedSchemeAndAnUnstartedServer() {
     assertThatThrownBy(() -> channel("etcd://orders")).hasMessageContaining("three slashes");
     assertThatThrownBy(() -> channel("etcd:///")).hasMessageContaining("name of a service");
     assertThatThrownBy(() -> naming.installResolver("dns")).hasMessageContaining("belongs to");

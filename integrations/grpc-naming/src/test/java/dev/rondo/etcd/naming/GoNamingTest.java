@@ -87,7 +87,7 @@ class GoNamingTest {
   }
 
   @Test
-  void javaCallsAServerThatGoHasRegisteredUntilThatLeaves()
+  void javaCallsAServerThatGoHasRegisteredUntilTheServerDeregisters()
       throws IOException, InterruptedException {
     Subscription resolver = EtcdNaming.over(etcd, "").installResolver();
     ManagedChannel channel =

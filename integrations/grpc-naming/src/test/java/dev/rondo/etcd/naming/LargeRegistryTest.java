@@ -59,7 +59,8 @@ class LargeRegistryTest {
   }
 
   @Test
-  void loadingGrowsWithTheInstancesAndAChangeDoesNot() throws InterruptedException {
+  void heapPerInstanceIsBoundedAndTheCostOfAChangeIsIndependentOfRegistrySize()
+      throws InterruptedException {
     Map<Integer, List<Costs>> rounds = new TreeMap<>();
     for (int size : List.of(10, 1_000, 10_000)) {
       fill(size);

@@ -23,7 +23,7 @@ class OversizedEntryTest {
   private static final int LIMIT = 256 * 1024;
 
   @Test
-  void rejectsMetadataThatNoCallerWouldRead() {
+  void rejectsMetadataThatExceedsTheEntrySizeLimit() {
     var address = new ServiceAddress("shop.invalid", 80, Map.of("large", "x".repeat(LIMIT)));
 
     assertThatThrownBy(() -> ServiceAddress.codec().encode(address))

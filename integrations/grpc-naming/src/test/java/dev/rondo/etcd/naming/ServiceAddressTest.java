@@ -15,13 +15,13 @@ class ServiceAddressTest {
   private static final Codec<ServiceAddress> CODEC = ServiceAddress.codec();
 
   @Test
-  void writesWhatGoWrites() {
+  void encodesTheSameJsonAsTheGoClient() {
     assertThat(CODEC.encode(new ServiceAddress("::1", 80)).utf8())
         .isEqualTo("{\"Op\":0,\"Addr\":\"[::1]:80\",\"Metadata\":null}");
   }
 
   @Test
-  void textInTheMetadataStaysText() {
+  void specialCharactersInMetadataSurviveARoundTrip() {
     var address =
         new ServiceAddress("fe80::1%eth0", 1, Map.of("a\"}", "\",\"Addr\":\"other:1\\\n\0<ü😀"));
 
@@ -31,12 +31,12 @@ class ServiceAddressTest {
   }
 
   @Test
-  void readsAnEntryAsAnEditorSavesIt() {
+  void acceptsAByteOrderMarkAndSurroundingWhitespace() {
     assertThat(decode("\uFEFF {'Addr':'host:80'} \r\n")).isEqualTo(new ServiceAddress("host", 80));
   }
 
   @Test
-  void readsNamesInAnyCaseAndAnyMetadata() {
+  void acceptsFieldNamesInAnyCaseAndMetadataOfAnyType() {
     assertThat(decode("{'addr':'my_host:80','more':1,'metadata':{'weight':10,'tags':['a']}}"))
         .isEqualTo(new ServiceAddress("my_host", 80, Map.of("weight", "10", "tags", "[\"a\"]")));
     assertThat(decode("{'Op':1,'Addr':'host:80','Metadata':'text'}\r\n"))
@@ -62,12 +62,12 @@ class ServiceAddressTest {
         "{'Addr':'http://host:80'}",
         "{'Addr':'user@host/path:80'}"
       })
-  void refusesWhatIsNoJsonOrHasNoAddress(String json) {
+  void rejectsInvalidJsonAndMissingOrInvalidAddresses(String json) {
     assertThatThrownBy(() -> decode(json)).isInstanceOf(DecodingException.class);
   }
 
   @Test
-  void refusesMalformedJsonLikeAnyCodecAndWithoutQuotingIt() {
+  void malformedJsonThrowsIllegalArgumentExceptionWithoutQuotingTheInput() {
     assertThatThrownBy(() -> CODEC.decode(Bytes.utf8("{\"Metadata\":{\"secret\":")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("an entry must be a JSON object")

@@ -88,7 +88,7 @@ class ServiceConfigTest {
   }
 
   @Test
-  void aCallThatWaitsEndsAtItsTimeout() throws Exception {
+  void aWaitForReadyCallFailsAtTheConfiguredTimeout() throws Exception {
     ManagedChannel channel = channelWithoutInstance(Map.of("timeout", "0.1s"));
 
     Future<?> call = start(channel, CallOptions.DEFAULT.withWaitForReady());
@@ -131,7 +131,7 @@ class ServiceConfigTest {
   }
 
   @Test
-  void otherCallsFailAtOnceAndReachNoInstanceThatHasLeft() {
+  void aCallWithoutWaitForReadyFailsFastAndReachesNoDeregisteredInstance() {
     ManagedChannel channel = channelWithoutInstance(Map.of("timeout", "30s"));
     int before = instance.calls.get();
 

@@ -145,7 +145,7 @@ class AlertRulesTest {
     "RondoNeedsOperator, NEEDS_OPERATOR",
     "RondoAccessDenied, ACCESS_DENIED"
   })
-  void theRuleForACategoryHasAllItsCodes(String alert, Category category) {
+  void aCategoryAlertCoversAllErrorCodesOfItsCategory(String alert, Category category) {
     List<String> names = codes(category).map(Code::name).toList();
 
     String selector = "category=\"" + category + "\"";

@@ -59,7 +59,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void aKilledMemberIsADisconnectedEndpoint() {
+  void countsAKilledMemberAsADisconnectedEndpoint() {
     assertThat(value("endpoints", "state", "CONNECTED")).isEqualTo(3);
 
     cluster.followers().get(0).kill();
@@ -78,7 +78,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void aCorruptMemberIsAnAlarmUntilThatIsDisarmed() {
+  void reportsACorruptAlarmUntilItIsDisarmed() {
     SimulatedMember corrupt = cluster.followers().get(0);
 
     cluster.consensus().raiseCorruptAlarm(corrupt.id());
@@ -94,7 +94,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void eachReaderCountsAValueThatCannotBeDecoded() {
+  void countsUndecodableValuesFromGetsWatchesCachesAndDirectories() {
     Codec<Integer> numbers =
         Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.utf8()));
     var typed = etcd.kv().typed("numbers/", numbers);
@@ -111,7 +111,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void whatEndsWithoutAHandlerIsCountedByItsKind() {
+  void countsAnUnhandledCacheFailureUnderItsOwnKindTag() {
     assertThat(value("unhandled.ends", "kind", "cache")).isZero();
     etcd.kv().cache(KeyRange.all(), cache -> cache.maxKeys(1));
 
@@ -143,7 +143,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void aWriteAtAFrozenLeaderIsRetriedOrHasAnUnknownOutcome() {
+  void countsRetriesAndUnknownOutcomesOfWritesToAFrozenLeader() {
     assertThat(value("retries") + value("unknown.outcomes")).isZero();
     cluster.leader().freeze();
 
@@ -174,7 +174,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void eventsThatNobodyConsumesAreLag() {
+  void unconsumedWatchEventsCountAsLag() {
     etcd.kv().watchIterator(KeyRange.key("key"));
     assertThat(value("watches.lag")).isZero();
 
@@ -201,7 +201,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void theSessionOfALockIsOpenedInTheBackground() {
+  void countsTheLeaseOfALockSessionAsABackgroundCall() {
     etcd.coordination().lock("secret").acquire(TTL);
 
     assertThat(value("background.calls", "operation", "lease keep", "status", "OK")).isEqualTo(1);
@@ -210,7 +210,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void theTimersOfFormerEndpointsDoNotPileUp() {
+  void removesTheTimersOfReplacedEndpoints() {
     for (SimulatedMember member : cluster.members()) {
       etcd.connection().replaceEndpoints(List.of(member.endpoint()));
       cluster.advance(Duration.ofSeconds(1));
@@ -232,7 +232,7 @@ class EtcdMetricsTest {
   }
 
   @Test
-  void closingRemovesAllMetersAlsoThoseOfACallInFlight() {
+  void closingRemovesAllMetersEvenWithACallInFlight() {
     var inFlight = etcd.kv().async().get("key");
 
     metrics.close();

@@ -112,7 +112,7 @@ class EtcdObservationsTest {
   }
 
   @Test
-  void aRetriedPutIsOneSpanBelowTheRequest() {
+  void aRetriedPutProducesOneChildSpanOfTheRequest() {
     etcd.kv().delete("opens a slot");
     spans.reset();
     await().until(() -> etcd.connection().endpoints().stream().anyMatch(EndpointStatus::isLeader));
@@ -173,7 +173,7 @@ class EtcdObservationsTest {
   }
 
   @Test
-  void theSpanOfAFailureDoesNotNameTheKeyThatItsExceptionNames() {
+  void aFailureSpanOmitsTheKeyEvenIfTheExceptionIncludesIt() {
     etcd.kv().put("secret", "secret");
     spans.reset();
 

@@ -28,7 +28,7 @@ class AheadOfTimeTest {
   @TempDir private Path folder;
 
   @Test
-  void anImportThatOnlyTheDeploymentNamesIsFollowed() throws Exception {
+  void anImportThatIsSetOnlyAtRunTimeReceivesUpdates() throws Exception {
     build();
 
     assertThat(run("--" + Shop.IMPORT, "--change=5").output()).contains("the limit is 5");

@@ -20,7 +20,7 @@ class AlarmHealthTest {
   private static final int QUOTA = 200_000;
 
   @Test
-  void aFullStoreShowsInTheDetailsWhileTheStatusStaysUp() {
+  void aNoSpaceAlarmShowsInTheDetailsWhileTheStatusStaysUp() {
     try (CompanionCluster cluster = CompanionCluster.builder().quota(QUOTA).start();
         Shop shop = Shop.start(Shop.importing(cluster.endpoints()).sources(WithHealth.class))) {
       HealthIndicator indicator = shop.context().getBean(HealthIndicator.class);

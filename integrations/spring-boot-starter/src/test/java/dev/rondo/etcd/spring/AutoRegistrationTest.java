@@ -78,7 +78,7 @@ class AutoRegistrationTest {
   }
 
   @Test
-  void registersAfterTheRunnersAndReadsNoPeers() {
+  void registersAfterApplicationRunnersAndDoesNotLoadOtherInstances() {
     ApplicationRunner warmUp =
         arguments -> await().during(ofMillis(500)).until(() -> entries().isEmpty());
     var application =
@@ -97,7 +97,7 @@ class AutoRegistrationTest {
   }
 
   @Test
-  void hasTheSameDefaultTimesAsTheClient() {
+  void usesTheSameDefaultTtlGraceAndDrainTimeAsTheClient() {
     try (Shop shop = Shop.start(Shop.on(store.endpoints()).sources(Registering.class))) {
       assertThat(shop.context().getBean(EtcdNaming.class))
           .usingRecursiveComparison()
@@ -137,7 +137,7 @@ class AutoRegistrationTest {
   }
 
   @Test
-  void childContextsNeitherDeregisterNorWait(CapturedOutput output) {
+  void aChildContextCausesNoDeregistrationAndNoDrainDelay(CapturedOutput output) {
     try (Shop shop = Shop.start(shop(HOST, PORT))) {
       KeyValue entry = awaitEntry();
 
@@ -177,8 +177,8 @@ class AutoRegistrationTest {
 
   @ParameterizedTest
   @ValueSource(classes = {ServerBean.class, SpringGrpc.class})
-  void aGrpcServerAloneIsFoundAndLeavesBeforeItsPortCloses(Class<?> server, CapturedOutput output)
-      throws Exception {
+  void aGrpcOnlyServerIsRegisteredAndDeregistersBeforeItsPortCloses(
+      Class<?> server, CapturedOutput output) throws Exception {
     Shop shop =
         Shop.start(shop("rondo.etcd.registry.drain-time=1m").sources(server, ChannelBean.class));
     ServiceAddress address = awaitEntry().value(ServiceAddress.codec());
@@ -249,7 +249,7 @@ class AutoRegistrationTest {
   }
 
   @Test
-  void theSwitchForAllOfEtcdTurnsItOffAlsoWithAClientOfTheApplication() {
+  void disablingTheStarterDisablesRegistrationEvenWithACustomClientBean() {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EtcdDiscoveryAutoConfiguration.class))
         .withBean(Etcd.class, () -> Etcd.builder().endpoints(store.endpoints()).build())
@@ -266,7 +266,7 @@ class AutoRegistrationTest {
         "port ttl grace grpc-scheme grpc-round-robin",
         "metadata.zone"
       })
-  void anEmptySettingIsNotSet(String names) {
+  void treatsAnEmptySettingAsUnset(String names) {
     var application = shop("local.server.port=8080", "server.address=127.0.0.2");
     Stream.of(names.split(" "))
         .forEach(name -> application.properties("rondo.etcd.registry." + name + "="));
@@ -293,7 +293,7 @@ class AutoRegistrationTest {
     "port=0, port must be from 1",
     "grpc-scheme=A, in lower case"
   })
-  void aBadPropertyStopsTheStart(String property, String message) {
+  void anInvalidPropertyFailsStartup(String property, String message) {
     assertThat(Shop.failureOf(shop(HOST, PORT, "rondo.etcd.registry." + property)))
         .contains("rondo.etcd.registry", message);
   }

@@ -55,7 +55,7 @@ class BadRevisionTest {
 
   @ParameterizedTest(name = "{0} {2}")
   @MethodSource("badKeys")
-  void isRefusedWithKeyAndRevisionButWithoutTheValue(
+  void rejectsABadValueAndReportsItsKeyAndRevisionButNotTheValue(
       String name, Bytes value, String reason, CapturedOutput log) {
     String key = "config/shop/" + name;
     store.put("shop/limits.max", 5);
@@ -97,7 +97,7 @@ class BadRevisionTest {
   }
 
   @Test
-  void anEnvironmentVariableWithTheNameOfThePrefixIsNoMistake() {
+  void ignoresAnEnvironmentVariableNamedLikeTheRecordPrefix() {
     var environment = new StandardEnvironment();
     String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
     environment
@@ -112,7 +112,7 @@ class BadRevisionTest {
   }
 
   @Test
-  void aConstructorThatThrowsIsNotQuoted(CapturedOutput log) {
+  void aRecordConstructorFailureIsLoggedWithoutTheValue(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop())) {
       long revision = store.put("shop/limits.min", SECRET);
 
@@ -131,7 +131,7 @@ class BadRevisionTest {
   }
 
   @Test
-  void foldersThatGrowTooLargeAreFollowedAgainWhenTheyShrink(CapturedOutput log) {
+  void updatesResumeWhenOversizedFoldersShrinkBelowTheLimit(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop("rondo.etcd.config.max-size=1KB"))) {
       store.put("shop/large", SECRET.repeat(200));
       store.put("shop/limits.max", 5);

@@ -54,7 +54,7 @@ class ClientBeanTest {
   }
 
   @Test
-  void emptyVariablesOfADeploymentAreNotSet() {
+  void treatsPlaceholdersThatResolveToEmptyAsUnset() {
     String[] empty =
         Stream.of("username", "password", "token", "ssl.bundle", "http-proxy", "calls.batching")
             .map(name -> "rondo.etcd." + name + "=${NOT_DEFINED:}")
@@ -91,7 +91,7 @@ class ClientBeanTest {
   }
 
   @Test
-  void beansGiveTheEndpointsAndOverrideTheProperties() {
+  void beansCanSupplyTheEndpointsAndOverrideTheProperties() {
     try (Shop shop =
         Shop.start(
             Shop.on(List.of(), "rondo.etcd.user-agent=shop/1")
@@ -101,7 +101,7 @@ class ClientBeanTest {
   }
 
   @Test
-  void aCustomizerInSpringFactoriesReachesTheClientOfTheImport(@TempDir Path folder)
+  void aCustomizerInSpringFactoriesAppliesToTheConfigImportClient(@TempDir Path folder)
       throws IOException {
     Files.writeString(
         Files.createDirectory(folder.resolve("META-INF")).resolve("spring.factories"),
@@ -119,7 +119,7 @@ class ClientBeanTest {
   }
 
   @Test
-  void whatComesTooLateForTheImportStopsTheStart() {
+  void startupFailsIfClientSettingsArriveAfterTheConfigImport() {
     assertThat(Shop.failureOf(store.shop().sources(Renaming.class)))
         .contains("Renaming comes too late", "spring.factories");
     assertThat(

@@ -74,7 +74,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void aScheduledTaskGoesOnAndSeesTheNewRecord() {
+  void aScheduledTaskKeepsRunningAndSeesTheNewRecord() {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Job.class))) {
       for (int max : List.of(5, 6)) {
         store.put("shop/limits.max", max);
@@ -107,7 +107,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void aValueThatOnlyABeanCannotTakeIsRefusedWithoutBeingShown(CapturedOutput log) {
+  void rejectsAValueThatCannotBeBoundToABeanWithoutLoggingTheValue(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class))) {
       store.put("shop/limits.step", "secret");
       await().untilAsserted(() -> assertThat(log).contains("last good", "config/shop/limits.step"));
@@ -121,7 +121,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void aBeanThatOnlyItsFactoryCanMakeIsReboundOrReportedWithoutTheValue(CapturedOutput log) {
+  void rebindsAFactoryMethodBeanAndLogsBindingFailuresWithoutTheValue(CapturedOutput log) {
     store.put("shop/pool.step", 1); // or Spring Boot remembers that the bean has nothing to bind
 
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Others.class))) {
@@ -193,7 +193,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void aValueForThePrefixOfABeanIsIgnoredAsAtTheStart() {
+  void aValueAtThePrefixOfABeanDoesNotCauseARejection() {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Others.class))) {
       store.put("shop/sign", "text");
 
@@ -202,7 +202,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void withoutWatchesOnlyARefreshReadsAgain() {
+  void withWatchingDisabledOnlyARefreshReloadsTheConfiguration() {
     store.put("shop/limits.max", 5);
 
     try (Shop shop = Shop.start(store.shop("rondo.etcd.config.watch=false").sources(Cloud.class))) {
@@ -218,7 +218,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void aRefreshOfAFileReachesRecordsAndEndsTheRefusalThatItCaused(@TempDir Path folder)
+  void refreshingAFileUpdatesLiveRecordsAndClearsARejectionThatTheFileCaused(@TempDir Path folder)
       throws IOException {
     Path file = Files.writeString(folder.resolve("shop.properties"), "limits.min=2");
     var application = store.shop("spring.config.additional-location=" + file.toUri());
@@ -241,7 +241,7 @@ class CloudRefreshTest {
   }
 
   @Test
-  void refreshesAtTheSameTimeBringNoOlderRevisionBack() {
+  void aRefreshThatRacesWithAChangeDoesNotRestoreAnOlderRevision() {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class))) {
       ContextRefresher refresher = shop.context().getBean(ContextRefresher.class);
       for (int max = 2; max < 30; max++) {

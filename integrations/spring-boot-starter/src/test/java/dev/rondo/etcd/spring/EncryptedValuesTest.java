@@ -42,7 +42,7 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aLiveRecordStaysClearWithJasyptWhenAnotherKeyChanges() throws IOException {
+  void aJasyptValueInALiveRecordStaysDecryptedWhenAnotherKeyChanges() throws IOException {
     store.put("shop/limits.labels.password", Secrets.jasypt("clear"));
 
     try (Shop shop = Shop.start(packaging().sources(Secrets.withJasypt()))) {
@@ -55,7 +55,7 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aValueThatJasyptCannotDecryptIsNamedButNotShown(CapturedOutput log) throws IOException {
+  void logsTheKeyButNotTheValueIfJasyptCannotDecryptIt(CapturedOutput log) throws IOException {
     try (Shop shop = Shop.start(packaging().sources(Secrets.withJasypt()))) {
       store.put("shop/password", "ENC(c2VjcmV0)");
 
@@ -68,7 +68,7 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aRefreshBySpringCloudKeepsTheClearValuesOfEtcd() throws IOException {
+  void etcdValuesStayDecryptedAfterASpringCloudRefresh() throws IOException {
     store.put("shop/password", Secrets.cipher("rotated"));
     store.put("shop/token", "plain");
     var application = packaging("password=<cipher:old>", "token=<cipher:old>", "own=<cipher:own>");
@@ -82,7 +82,7 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void theValuesOfAFileThatARefreshHasFoundStayClear() throws IOException {
+  void fileValuesAddedByARefreshStayDecryptedAfterAnEtcdChange() throws IOException {
     var application = packaging("own=<cipher:own>").sources(CloudRefreshTest.Cloud.class);
 
     try (Shop shop = Shop.start(application)) {
@@ -96,7 +96,7 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aBrokenCipherThatSpringNeverDecryptedStopsNoChange() throws IOException {
+  void invalidCiphertextThatSpringNeverDecryptedDoesNotBlockChanges() throws IOException {
     try (Shop shop = Shop.start(packaging("own=<cipher:own>"))) {
       var late = new MapPropertySource("late", Map.of("late", "{cipher}broken"));
       shop.context().getEnvironment().getPropertySources().addLast(late);
@@ -109,7 +109,8 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aChangeThatTakesTheKeyOfOtherValuesAwayIsRefused(CapturedOutput log) throws IOException {
+  void rejectsAChangeThatRemovesTheEncryptionKeyOfOtherValues(CapturedOutput log)
+      throws IOException {
     store.put("shop/password", Secrets.cipher("clear"));
 
     try (Shop shop = Shop.start(packaging())) {
@@ -131,7 +132,7 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aRefreshKeepsTheFilesValuesOfJasyptClearInALiveRecord() throws IOException {
+  void jasyptValuesFromAFileStayDecryptedInALiveRecordAfterARefresh() throws IOException {
     var application = packaging("limits.labels.password=<jasypt:clear>");
 
     try (Shop shop =

@@ -32,7 +32,7 @@ class ImportLayoutTest {
   @RegisterExtension static final SharedStore store = new SharedStore();
 
   @Test
-  void theMostSpecificFolderWinsAndADeletedKeyUncoversTheNext() {
+  void theMostSpecificFolderWinsAndADeletedKeyFallsBackToTheNextFolder() {
     var folders =
         List.of(
             "shop,eu", "shop,prod", "shop", "application,eu", "application,prod", "application");
@@ -65,7 +65,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void theEndpointsMayStandInTheFileOfAProfile() {
+  void theEndpointsMayBeSetInAProfileSpecificFile() {
     store.put("shop/limits.max", 5);
     var application = Shop.importing(List.of(), "endpoints-of-profile=" + store.endpoints().get(0));
 
@@ -75,7 +75,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void readsSeveralSharedFoldersBelowItsOwn() {
+  void readsSeveralSharedFoldersWithLowerPrecedenceThanTheApplicationFolder() {
     store.kv().putAll(Map.of("config/application/a", "unread", "config/shop/d", "shop"));
     List.of("b", "c", "d").forEach(name -> store.put("company/" + name, "company"));
     List.of("c", "d").forEach(name -> store.put("teams/blue/" + name, "team"));
@@ -93,7 +93,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void emptySettingsOfTheImportAreNotSet() {
+  void treatsEmptyImportSettingsAsUnset() {
     store.put("application/limits.max", 5);
     String[] empty =
         Stream.of("enabled", "watch", "shared-folders", "profiles-first", "max-size")
@@ -108,7 +108,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void aStrayKeyIsOneWarningAndStopsNothing(CapturedOutput log) {
+  void warnsOnceAboutAnUnusableKeyAndKeepsApplyingChanges(CapturedOutput log) {
     store.kv().put("config/application/read me", Bytes.of((byte) 0xff));
 
     try (Shop shop = Shop.start(store.shop())) {
@@ -126,7 +126,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void settingsThatOnlyBeansReadMayStandInEtcd() {
+  void rondoSettingsThatOnlyBeansReadMayBeStoredInEtcd() {
     store.put("shop/rondo.etcd.registry.metadata.zone", "eu-1");
 
     try (Shop shop = Shop.start(store.shop())) {
@@ -135,7 +135,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void aDeletedLogLevelUncoversThatOfTheLoggingSystem() {
+  void deletingALogLevelRestoresTheLevelFromTheLoggingConfiguration() {
     Logger logger = LoggerFactory.getLogger("org.springframework.context.annotation");
 
     try (Shop shop = Shop.start(store.shop())) {
@@ -158,7 +158,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void anEmptyRangeIsAWarningAndIsFollowed(CapturedOutput log) {
+  void warnsAboutEmptyFoldersAndStillAppliesLaterChanges(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop())) {
       store.put("shop,default/limits.max", 5);
 
@@ -168,7 +168,7 @@ class ImportLayoutTest {
   }
 
   @Test
-  void aHundredMegabytesStopOnlyTheApplicationThatOwnsThem() {
+  void oversizedConfigurationFailsStartupOnlyForTheApplicationThatOwnsIt() {
     try (EtcdCluster real = EtcdBackend.processes().get(0).cluster().members(1).start();
         Etcd operator = Etcd.builder().endpoints(real.endpoints()).build()) {
       for (int i = 0; i < 100; i++) {
@@ -190,7 +190,7 @@ class ImportLayoutTest {
     "etcd:127.0.0.1:1, belong in rondo.etcd.endpoints",
     "'etcd:a,etcd:b', only one prefix"
   })
-  void refusesALocationThatItWouldMisread(String location, String message) {
+  void rejectsAnImportLocationWithAnEndpointOrSeveralPrefixes(String location, String message) {
     assertThat(Shop.failureOf(store.shop("spring.config.import=" + location))).contains(message);
   }
 }

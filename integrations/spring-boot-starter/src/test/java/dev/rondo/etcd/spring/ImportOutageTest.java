@@ -47,7 +47,7 @@ class ImportOutageTest {
   }
 
   @Test
-  void aRequiredImportStopsTheStart(CapturedOutput log) {
+  void aRequiredImportFailsStartupIfEtcdIsUnreachable(CapturedOutput log) {
     proxy.refuse();
 
     assertThat(Shop.failureOf(shop(IMPATIENT)))
@@ -75,7 +75,7 @@ class ImportOutageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anOptionalImportCatchesUp(boolean watch, CapturedOutput log) {
+  void anOptionalImportLoadsOnceEtcdBecomesReachable(boolean watch, CapturedOutput log) {
     store.put("shop/limits.max", 5);
     proxy.refuse();
     try (Shop shop =
@@ -132,7 +132,7 @@ class ImportOutageTest {
     "liveness.heartbeat=1m, config.poll-interval=300ms, 1000"
   })
   @Measured
-  void aChangeArrivesWhileTheEndpointOfTheWatchesIsSilent(
+  void aChangeArrivesEvenIfTheWatchEndpointIsUnresponsive(
       String one, String other, int goalMillis) {
     try (TcpProxy second = store.newProxy()) {
       second.refuse(); // so that the watches are at the first one

@@ -50,7 +50,7 @@ class LegacyBootstrapTest {
   }
 
   @Test
-  void theEndpointsMayStandInAFileThatOnlyTheApplicationReads() throws IOException {
+  void theEndpointsMayBeSetInAFileThatTheBootstrapContextDoesNotRead() throws IOException {
     store.put("shop/password", Secrets.cipher("first"));
 
     try (Shop shop = start(endpoints + "\nown=<cipher:own>")) {
@@ -74,7 +74,7 @@ class LegacyBootstrapTest {
   }
 
   @Test
-  void aRefreshKeepsTheLastGoodRevisionInClear(CapturedOutput log) throws IOException {
+  void aRefreshKeepsTheDecryptedValuesOfTheLastGoodRevision(CapturedOutput log) throws IOException {
     store.put("application/password", Secrets.cipher("shared"));
     store.put("application/limits.step", Secrets.cipher("2"));
     store.put("shop/password", "own");
@@ -100,7 +100,7 @@ class LegacyBootstrapTest {
   }
 
   @Test
-  void aBrokenCipherIsNamed(CapturedOutput log) throws IOException {
+  void logsTheKeyButNotTheValueOfInvalidCiphertext(CapturedOutput log) throws IOException {
     try (Shop shop = start(endpoints)) {
       store.put("shop/password", "{cipher}s3cr3t");
 

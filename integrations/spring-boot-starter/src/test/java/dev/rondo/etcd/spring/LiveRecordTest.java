@@ -38,7 +38,7 @@ class LiveRecordTest {
   @RegisterExtension static final SharedStore store = new SharedStore();
 
   @Test
-  void mapsAndListsShrink() {
+  void deletingKeysRemovesMapEntriesAndListElements() {
     for (String name : List.of("hosts[0]", "hosts[1]", "labels.a", "labels.b")) {
       store.put("shop/limits." + name, "x");
     }
@@ -52,7 +52,7 @@ class LiveRecordTest {
   }
 
   @Test
-  void aTransactionOverTwoFoldersIsNeverSeenHalf(CapturedOutput log) {
+  void aTransactionAcrossTwoFoldersIsAppliedAtomically(CapturedOutput log) {
     store.putMinAndMax(1);
     try (Shop shop = Shop.start(store.shop().sources(Prototypes.class))) {
       List<ShopLimits> records = new CopyOnWriteArrayList<>();
@@ -91,7 +91,7 @@ class LiveRecordTest {
   }
 
   @Test
-  void aListenerTakesNothingFromTheThreadThatStartedTheApplication() throws Exception {
+  void listenersInheritNoThreadLocalsOrPriorityFromTheStartupThread() throws Exception {
     var start =
         new FutureTask<>(
             () -> {
@@ -115,7 +115,7 @@ class LiveRecordTest {
   }
 
   @Test
-  void aChangeDuringTheStartArrivesAfterIt() {
+  void aChangeMadeDuringStartupIsNotMissed() {
     try (Shop shop =
         Shop.start(store.shop().initializers(context -> store.put("shop/limits.max", 5)))) {
       shop.awaitMax(5);
@@ -123,7 +123,7 @@ class LiveRecordTest {
   }
 
   @Test
-  void aListenerHearsOnlyOfItsRecordWhateverOtherListenersDo(CapturedOutput log) {
+  void aListenerIsCalledOnlyWhenItsRecordChangesEvenIfAnotherListenerThrows(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop())) {
       List<Integer> heard = new CopyOnWriteArrayList<>();
       shop.live()
@@ -147,7 +147,7 @@ class LiveRecordTest {
   }
 
   @Test
-  void oneBadRecordKeepsAllRecordsAsTheyAre(CapturedOutput log) {
+  void oneInvalidRecordBlocksTheUpdateOfAllRecords(CapturedOutput log) {
     store.put("shop/price.amount", "3 EUR");
     try (Shop shop =
         Shop.start(store.shop("spring.main.lazy-initialization=true").sources(Prices.class))) {

@@ -85,7 +85,7 @@ class LoadBalancerTest {
 
   @ParameterizedTest
   @CsvSource({"default, reactive", "default, blocking", "zone-preference, reactive"})
-  void anInstanceThatLeftIsNotChosenAndOtherSourcesAreStillCached(
+  void aDeregisteredInstanceIsNotChosenAndOtherDiscoverySourcesAreStillCached(
       String configuration, String disabled) {
     put("orders/a", "a.test", Map.of("zone", "near"));
     put("orders/b", "b.test", Map.of("zone", "near"));
@@ -111,7 +111,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void anInterruptEndsTheWaitForTheFirstList() {
+  void anInterruptCancelsTheWaitForTheInitialInstanceList() {
     try (TcpProxy proxy = store.newProxy()) {
       proxy.blackhole();
       var application = Shop.on(List.of(proxy.authority()), "rondo.etcd.calls.timeout=20s");
@@ -130,7 +130,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void aHeartbeatFollowsEachChangeOfTheServicesAndNoOtherChange() {
+  void publishesAHeartbeatEventOnlyWhenTheSetOfServicesChanges() {
     put("orders/a", "a.test", Map.of());
     List<Object> heartbeats = new CopyOnWriteArrayList<>();
     ApplicationListener<ApplicationEvent> listener =
@@ -156,7 +156,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void anOutageIsAnErrorAtTheStartAndLaterLeavesTheLastList() {
+  void duringAnOutageLookupsFailBeforeTheFirstLoadAndLaterUseTheLastList() {
     put("orders/a", "a.test", Map.of());
     CompanionMember etcd = store.cluster().member(0);
     etcd.kill();

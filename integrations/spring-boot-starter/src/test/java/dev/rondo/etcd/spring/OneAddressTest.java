@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Slow
 class OneAddressTest {
   @Test
-  void theClientReachesEachMemberWithoutASetting() {
+  void reachesAllMembersBehindALoadBalancerByDefault() {
     try (CompanionCluster cluster =
             CompanionCluster.builder().members(3).front(CompanionFront.CONNECTIONS).start();
         var shop = Shop.importing(List.of(cluster.frontEndpoint().orElseThrow())).run()) {

@@ -53,7 +53,7 @@ class ProfileOrderTest {
   }
 
   @Test
-  void byDefaultEachHiddenPropertyIsNamedOnce(CapturedOutput log) {
+  void byDefaultWarnsOnceAboutEachShadowedProperty(CapturedOutput log) {
     try (var context = start()) {
       assertThat(context.getEnvironment().resolvePlaceholders(VALUES))
           .isEqualTo("jar shop both argument");
@@ -73,7 +73,7 @@ class ProfileOrderTest {
 
   @ParameterizedTest
   @CsvSource({"true, etcd-prod shared-prod both argument", "false, jar shop both argument"})
-  void theSettingChoosesTheOrderAndEndsTheWarnings(
+  void settingProfilesFirstChoosesTheOrderAndSilencesTheWarnings(
       boolean profilesFirst, String values, CapturedOutput log) {
     try (var context = start("rondo.etcd.config.profiles-first=" + profilesFirst)) {
       assertThat(context.getEnvironment().resolvePlaceholders(VALUES)).isEqualTo(values);

@@ -105,7 +105,7 @@ class SameAsFileTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
-  void etcdGivesWhatFilesGive(FileCase given) throws IOException {
+  void etcdKeysYieldTheSamePropertiesAsEquivalentFiles(FileCase given) throws IOException {
     if (given.needsJasypt()) {
       sources.add(Secrets.withJasypt());
     }

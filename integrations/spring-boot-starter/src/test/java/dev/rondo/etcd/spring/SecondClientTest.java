@@ -44,7 +44,7 @@ class SecondClientTest {
   @RegisterExtension static final SharedStore second = new SharedStore();
 
   @Test
-  void twoBeansWithoutAPrimaryOneAreNamedWithWhatIsOff(CapturedOutput log) {
+  void twoClientBeansWithoutAPrimaryCauseAWarningThatListsTheDisabledFeatures(CapturedOutput log) {
     try (var context =
         start(List.of(WholeApplication.class, First.class, Second.class), Shop.IMPORT)) {
       assertThat(context.getBeanDefinitionNames())
@@ -57,14 +57,14 @@ class SecondClientTest {
   }
 
   @Test
-  void theWarningComesBeforeTheFailureThatItExplains(CapturedOutput log) {
+  void theWarningIsLoggedEvenIfStartupFailsOnAMissingBean(CapturedOutput log) {
     Shop.failureOf(application(List.of(First.class, Second.class, NeedsLocks.class)));
 
     assertThat(warnings(log)).hasSize(1);
   }
 
   @Test
-  void whatTheApplicationHasTurnedOffIsNotNamed(CapturedOutput log) {
+  void theWarningOmitsFeaturesThatTheApplicationHasDisabled(CapturedOutput log) {
     List<Class<?>> beans = List.of(First.class, Second.class);
 
     start(beans, "rondo.etcd.enabled=false").close();
@@ -83,7 +83,8 @@ class SecondClientTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aBeanForAnotherClusterThanThatOfTheImportIsNamed(boolean isLazy, CapturedOutput log) {
+  void warnsIfTheClientBeanAndTheConfigImportUseDifferentClusters(
+      boolean isLazy, CapturedOutput log) {
     first.put("shop/origin", "first");
 
     try (var context =
@@ -98,7 +99,7 @@ class SecondClientTest {
   }
 
   @Test
-  void aClusterThatIsDownAtTheStartIsComparedLater(CapturedOutput log) {
+  void warnsAboutDifferentClustersLaterIfOneIsDownAtStartup(CapturedOutput log) {
     second.cluster().member(0).kill();
     try (var context = start(List.of(Second.class), Shop.IMPORT)) {
       second.cluster().member(0).restart();
@@ -109,7 +110,7 @@ class SecondClientTest {
   }
 
   @Test
-  void aBeanThatDisplacesTheEndpointsOfThePropertiesIsNamed(CapturedOutput log) {
+  void warnsIfAClientBeanOverridesTheEndpointsProperty(CapturedOutput log) {
     try (var context = start(List.of(Second.class))) {
       assertThat(context.getBeanNamesForType(Etcd.class)).containsExactly("second");
       assertRegisteredIn(second, first);
@@ -121,7 +122,7 @@ class SecondClientTest {
   }
 
   @Test
-  void aBeanThatIsNoDefaultCandidateLeavesAllWithTheFirstCluster(CapturedOutput log) {
+  void allFeaturesUseTheFirstClusterIfTheSecondBeanIsNotADefaultCandidate(CapturedOutput log) {
     second.kv().put("origin", "second");
 
     try (var context = start(List.of(SecondByName.class, NeedsSecond.class), Shop.IMPORT)) {
@@ -146,7 +147,7 @@ class SecondClientTest {
   }
 
   @Test
-  void aBeanForTheSameClusterIsFine(CapturedOutput log) {
+  void aClientBeanForTheSameClusterCausesNoWarning(CapturedOutput log) {
     try (TcpProxy otherAddress = first.newProxy()) {
       for (String[] properties :
           List.of(

@@ -45,7 +45,8 @@ class SecureClusterTest {
   @TempDir private Path folder;
 
   @Test
-  void aRoleNeedsOnlyItsFoldersAndMayLoseThemForAWhile(CapturedOutput log) throws IOException {
+  void theImportNeedsAccessOnlyToItsFoldersAndRecoversWhenARoleIsGrantedAgain(CapturedOutput log)
+      throws IOException {
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd root = Etcd.builder().endpoints(cluster.endpoints()).user("root", "root").build()) {
       enableLogins(root.auth());
@@ -80,7 +81,7 @@ class SecureClusterTest {
   }
 
   @Test
-  void aDebugLogHasNoCredentialsUnlessTheirLoggerIsNamed(CapturedOutput log) {
+  void debugLogsContainNoCredentialsUnlessTheFrameLoggerIsEnabledExplicitly(CapturedOutput log) {
     String frames = "io.grpc.netty.NettyClientHandler";
     String password = HexFormat.of().formatHex("secret".getBytes(StandardCharsets.UTF_8));
     // Not the companion, whose server would write the credentials into the same log.
@@ -126,7 +127,7 @@ class SecureClusterTest {
   }
 
   @Test
-  void theImportUsesTheBundle() {
+  void theConfigImportUsesTheSslBundle() {
     try (Certificates certificates = Certificates.create();
         CompanionCluster cluster = startWithTls(certificates)) {
       try (Shop writer =
@@ -150,7 +151,7 @@ class SecureClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "optional:etcd:"})
-  void newFilesOfTheBundleReplaceAnExpiredCertificate(String imported) throws IOException {
+  void reloadsTheSslBundleFilesToReplaceAnExpiredCertificate(String imported) throws IOException {
     var files = new CertificateFiles(folder.resolve("client.pem"), folder.resolve("client.key"));
     try (Certificates certificates = Certificates.create();
         CompanionCluster cluster = startWithTls(certificates)) {

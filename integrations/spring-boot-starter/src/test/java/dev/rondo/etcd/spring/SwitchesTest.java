@@ -76,7 +76,7 @@ class SwitchesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"enabled=true", "enabled=", "locks.enabled=", "locks.ttl="})
-  void allIsOnUnlessItIsTurnedOff(String property) {
+  void featuresAreEnabledIfTheirPropertyIsTrueOrEmpty(String property) {
     application
         .withPropertyValues("rondo.etcd." + property)
         .run(
@@ -86,7 +86,7 @@ class SwitchesTest {
   }
 
   @Test
-  void aSwitchThatIsNoBooleanStopsTheStart() {
+  void aNonBooleanEnabledPropertyFailsStartup() {
     application
         .withPropertyValues("rondo.etcd.enabled=never")
         .run(
@@ -95,7 +95,7 @@ class SwitchesTest {
   }
 
   @Test
-  void theLocksHaveASwitchOfTheirOwn() {
+  void theLockRegistryCanBeDisabledSeparately() {
     application
         .withPropertyValues("rondo.etcd.locks.enabled=false")
         .run(

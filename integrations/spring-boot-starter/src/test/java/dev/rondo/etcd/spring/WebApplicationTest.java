@@ -85,7 +85,7 @@ class WebApplicationTest {
   }
 
   @Test
-  void healthStaysUpWithoutOneMemberAndNamesIt() {
+  void healthStaysUpAndReportsTheMemberIfOneMemberIsDown() {
     CompanionMember leader = etcd.cluster().awaitLeader();
     CompanionMember follower =
         etcd.cluster().members().stream().filter(each -> each != leader).findFirst().orElseThrow();
@@ -119,7 +119,7 @@ class WebApplicationTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("faults")
   @Measured
-  void healthIsDownWithoutAMajorityButTheProbesAreNot(
+  void healthIsDownWithoutAQuorumButLivenessAndReadinessStayUp(
       String fault, Consumer<CompanionMember> begin, Consumer<CompanionMember> end) {
     CompanionMember leader = etcd.cluster().awaitLeader();
     var majority = etcd.cluster().members().stream().filter(each -> each != leader).toList();
@@ -141,7 +141,7 @@ class WebApplicationTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
   @Measured
-  void aChangeArrivesWithinASecondAlsoThroughTheLossOfAMember(int member) {
+  void aChangeArrivesWithinASecondEvenAfterAMemberIsKilled(int member) {
     change("change", 20 + member);
 
     etcd.cluster().member(member).kill();
@@ -156,7 +156,7 @@ class WebApplicationTest {
 
   @Test
   @Measured
-  void theReadsOfTheImportAreNoTraces() {
+  void configImportReadsCountAsBackgroundCallsAndAreNotTraced() {
     change("change", 40);
 
     assertThat(shop.context().getBean(Web.class).span("etcd scan")).isEmpty();
@@ -179,7 +179,7 @@ class WebApplicationTest {
   }
 
   @Test
-  void aRetriedPutIsOneSpanBelowThatOfItsRequest() {
+  void aRetriedPutProducesOneChildSpanOfTheHttpRequest() {
     Web web = shop.context().getBean(Web.class);
     shop.etcd().kv().put("orders/17", "open"); // takes the slot, so that the next call is the put
 

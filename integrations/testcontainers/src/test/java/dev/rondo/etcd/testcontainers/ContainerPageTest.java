@@ -18,14 +18,14 @@ class ContainerPageTest {
       Pattern.compile("import dev\\.rondo\\.etcd\\.testcontainers\\.(\\w+);\\R");
 
   @Test
-  void theSnippetsAreTests() throws IOException {
+  void theSnippetsMatchTheExampleTests() throws IOException {
     assertThat(PAGE.blocks("java"))
         .map(snippet -> OWN_IMPORT.matcher(snippet).replaceAll(""))
         .containsExactly(forUsers(OrdersTest.class), forUsers(OrdersFailoverTest.class));
   }
 
   @Test
-  void theSnippetsImportWhatTheyUseOfThisPackage() {
+  void theSnippetsImportTheContainerClassesThatTheyUse() {
     assertThat(PAGE.blocks("java"))
         .map(snippet -> OWN_IMPORT.matcher(snippet).results().map(name -> name.group(1)).toList())
         .containsExactly(

@@ -37,7 +37,7 @@ class EarlyErrorsTest {
   }
 
   @Test
-  void aContainerThatWasNotStartedSaysSo() {
+  void methodsFailWithAClearMessageBeforeTheContainerIsStarted() {
     Map<String, Runnable> methods =
         Map.of(
             "endpoint", server::endpoint,
@@ -59,7 +59,7 @@ class EarlyErrorsTest {
   }
 
   @Test
-  void numbersOfMembersAreChecked() {
+  void rejectsAnInvalidMemberCountOrIndex() {
     assertThatThrownBy(() -> new EtcdContainerCluster(IMAGE, 0))
         .hasMessage("members must be at least 1, but was 0");
     assertThatThrownBy(() -> cluster.member(3))

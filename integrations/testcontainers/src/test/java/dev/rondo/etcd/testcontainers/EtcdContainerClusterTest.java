@@ -93,7 +93,7 @@ class EtcdContainerClusterTest {
   }
 
   @Test
-  void aMemberThatCannotStartIsNamedAndTheOthersAreRemoved() {
+  void reportsAMemberThatCannotStartAndRemovesTheOthers() {
     cluster.member(1).withFlags("--no-such-flag");
     String network = cluster.network().getId();
 

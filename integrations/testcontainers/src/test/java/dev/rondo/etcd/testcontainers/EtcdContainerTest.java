@@ -21,7 +21,7 @@ class EtcdContainerTest {
   @AutoClose private final EtcdContainer server = new EtcdContainer(TestImage.name());
 
   @Test
-  void isHealthyWhenStartReturnsAndHasTheFlagsOfTheTest() {
+  void isHealthyWhenStartReturnsAndAppliesTheGivenFlags() {
     server.withFlags("--max-txn-ops=1").start();
 
     assertThat(StatusPages.isHealthy(server.endpoint())).isTrue();
@@ -55,7 +55,7 @@ class EtcdContainerTest {
   }
 
   @Test
-  void takesAnotherPortIfTheEngineFindsTheFirstOneTaken() {
+  void retriesWithAnotherPortIfTheFirstIsInUse() {
     server.start();
     var ports =
         IntStream.of(server.getMappedPort(EtcdContainer.CLIENT_PORT), HostPorts.choose())
@@ -70,7 +70,7 @@ class EtcdContainerTest {
   }
 
   @Test
-  void aFlagThatEtcdDoesNotKnowIsReportedInItsWords() {
+  void anUnknownFlagIsReportedWithEtcdsOwnErrorOutput() {
     server.withFlags("--no-such-flag");
 
     assertThatThrownBy(server::start)

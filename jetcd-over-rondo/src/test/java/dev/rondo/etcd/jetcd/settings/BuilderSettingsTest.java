@@ -56,7 +56,8 @@ class BuilderSettingsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("unused")
-  void aSettingWithoutItsEffectIsLogged(String line, UnaryOperator<ClientBuilder> setting) {
+  void logsASettingThatDoesNotHaveItsUsualEffect(
+      String line, UnaryOperator<ClientBuilder> setting) {
     BuilderSettings.convert(setting.apply(Client.builder().endpoints("http://etcd.test")));
 
     assertThat(lines()).singleElement().asString().contains(line).doesNotContain(TEXT.toString());
@@ -82,7 +83,7 @@ class BuilderSettingsTest {
 
   @ParameterizedTest
   @CsvSource({"500ms,PT0.5S", "10s,PT10S", "' 2 M ',PT2M", "1h,PT1H", "PT1.5S,PT1.5S", "'',P365D"})
-  void aTimeoutIsReadAsPeopleWriteIt(String text, Duration timeout) {
+  void parsesATimeoutWithAUnitSuffixOrInIsoFormat(String text, Duration timeout) {
     try (var property = SystemProperty.set("rondo.jetcd.timeout", text)) {
       assertThat(BridgeProperties.timeout()).isEqualTo(timeout);
     }
@@ -90,7 +91,7 @@ class BuilderSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"10", "0s", "-1s", "PT-1S", "ten"})
-  void anUnclearTimeoutIsRefused(String text) {
+  void rejectsAMalformedOrNonPositiveTimeout(String text) {
     try (var property = SystemProperty.set("rondo.jetcd.timeout", text)) {
       assertThatIllegalArgumentException()
           .isThrownBy(Client.builder().endpoints("http://etcd.test")::build)
@@ -100,7 +101,7 @@ class BuilderSettingsTest {
   }
 
   @Test
-  void whatCannotWorkIsRefusedWithoutItsPassword() {
+  void rejectsAnInvalidTargetEndpointOrAuthorityWithoutRevealingAPassword() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Client.builder().target("consul://etcd").build())
         .withMessageContaining("scheme must be ip, dns, dns+srv, http or https, but was consul");

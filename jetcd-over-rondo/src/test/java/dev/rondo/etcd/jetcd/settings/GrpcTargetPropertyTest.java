@@ -56,7 +56,7 @@ class GrpcTargetPropertyTest extends ParserContract {
   }
 
   @Property(seed = SEED, tries = 100)
-  void readsWhatItWrites(
+  void roundTripsAddressesAndTheAuthority(
       @ForAll("addresses") List<String> addresses, @ForAll @AlphaChars String authority) {
     List<URI> urls =
         addresses.stream().map(address -> GrpcTarget.url("http://" + address)).toList();
@@ -68,7 +68,7 @@ class GrpcTargetPropertyTest extends ParserContract {
   }
 
   @Test
-  void thePartOfAPasswordAfterASlashIsNoEndpoint() {
+  void theErrorDoesNotRevealThePartOfAPasswordAfterASlash() {
     assertThat(refusal("ip://root:top/unix:secret/,unix:@etcd.invalid").orElseThrow())
         .doesNotContain("secret");
   }

@@ -63,7 +63,7 @@ class RetrySettingsTest {
   }
 
   @Test
-  void onlyTheMaxDurationEndsTheRetriesOfABurst() {
+  void onlyTheMaxDurationLimitsRetriesAfterTooManyRequests() {
     Duration second = Duration.ofSeconds(1);
     ClientBuilder limited = Client.builder().retryMaxDuration(Duration.ofSeconds(20));
 
@@ -72,7 +72,7 @@ class RetrySettingsTest {
   }
 
   @Test
-  void aLeaderIsAwaitedLongerThanAllAttemptsOfJetcdTake() {
+  void theWaitForALeaderIs30SecondsAndGrowsWithRetryMaxAttempts() {
     assertThat(RetrySettings.of(Client.builder()).leaderWait()).hasSeconds(30);
     assertThat(RetrySettings.of(Client.builder().retryMaxAttempts(10)).leaderWait())
         .hasSeconds(11 * 7 + 25);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class CertificatesTest {
   @Test
-  void namesOneAddressInTheCertificateOfEachMember() throws Exception {
+  void eachMemberCertificateContainsExactlyOneIpAddress() throws Exception {
     try (var certificates = Certificates.create()) {
       for (int i = 0; i < 3; i++) {
         var member = read(certificates.member(i).certificate());
@@ -26,7 +26,7 @@ class CertificatesTest {
   }
 
   @Test
-  void namesOneDnsNameInTheCertificateOfEachMember() throws Exception {
+  void eachMemberCertificateContainsExactlyOneDnsName() throws Exception {
     try (var certificates = Certificates.withDnsNames()) {
       assertThat(names(read(certificates.member(1).certificate()))).containsExactly("m1.etcd.test");
       assertThat(names(read(certificates.dns("localhost").certificate())))
@@ -35,7 +35,7 @@ class CertificatesTest {
   }
 
   @Test
-  void signsNothingWithTheForeignCa() throws Exception {
+  void aClientCertificateDoesNotVerifyAgainstTheForeignCa() throws Exception {
     try (var certificates = Certificates.create()) {
       var foreigner = read(certificates.foreignCa()).getPublicKey();
 

@@ -32,7 +32,7 @@ class FakeTimeTest {
   }
 
   @Test
-  void runsOnTheWayWhatTasksSubmit() {
+  void advanceAlsoRunsTasksThatOtherTasksSchedule() {
     futures.add(time.schedule(() -> after(1, "child"), 1, SECONDS));
 
     time.advance(Duration.ofSeconds(2));
@@ -53,7 +53,7 @@ class FakeTimeTest {
   }
 
   @Test
-  void waitsForATestEvenWithWhatIsDueAtOnce() {
+  void anImmediateTaskDoesNotRunUntilRunDueIsCalled() {
     time.execute(() -> note("now"));
     assertThat(ran).isEmpty();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class HostileServerTest {
   @Test
-  void answersInHttp() throws IOException {
+  void respondsWithPlainHttp() throws IOException {
     try (var server = HostileServer.plainHttp();
         var socket = connect(server)) {
       assertThat(new String(socket.getInputStream().readNBytes(24), US_ASCII))
@@ -24,7 +24,7 @@ class HostileServerTest {
   }
 
   @Test
-  void sendsNoise() throws IOException {
+  void sendsRandomBytes() throws IOException {
     try (var server = HostileServer.randomBytes();
         var socket = connect(server)) {
       assertThat(socket.getInputStream().readNBytes(1024)).hasSize(1024);
@@ -32,7 +32,7 @@ class HostileServerTest {
   }
 
   @Test
-  void saysNothing() throws IOException {
+  void acceptsAConnectionButSendsNothing() throws IOException {
     try (var server = HostileServer.silent();
         var socket = connect(server)) {
       await().until(() -> server.accepted() == 1);
@@ -42,7 +42,7 @@ class HostileServerTest {
   }
 
   @Test
-  void hangsUp() throws IOException {
+  void closesAnAcceptedConnection() throws IOException {
     try (var server = HostileServer.closing();
         var socket = connect(server)) {
       assertThat(socket.getInputStream().read()).isEqualTo(-1);

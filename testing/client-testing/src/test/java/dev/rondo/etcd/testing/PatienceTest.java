@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PatienceTest {
   @Test
-  void isTheLimitOfAWaitThatNamesNone() {
+  void isTheDefaultAwaitilityTimeout() {
     AtomicLong limit = new AtomicLong();
 
     await()

@@ -31,7 +31,7 @@ class PortsTest {
   }
 
   @Test
-  void skipsAPortOnWhichAnotherListens() throws IOException {
+  void skipsAPortThatIsInUse() throws IOException {
     int used = Ports.take();
     try (var other = new ServerSocket(used, 1, InetAddress.getLoopbackAddress())) {
       Ports.release(used);

@@ -50,7 +50,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void answersByScriptAndKeepsWhatItReceived() {
+  void sendsScriptedResponsesAndRecordsRequests() {
     server.on(
         KVGrpc.getRangeMethod(),
         (request, call) -> call.reply(RangeResponse.newBuilder().setCount(7).build()));
@@ -82,7 +82,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void failsAsTold() {
+  void failsACallWithTheScriptedStatus() {
     server.on(
         KVGrpc.getRangeMethod(),
         (request, call) -> call.fail(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
@@ -91,7 +91,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void saysThatAMethodHasNoScript() {
+  void anUnscriptedMethodFailsWithUnimplemented() {
     assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).put(PutRequest.getDefaultInstance()))
         .hasMessage("UNIMPLEMENTED: no script for etcdserverpb.KV/Put");
     assertThat(server.calls())
@@ -100,7 +100,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void countsTheCallsThatClientsGaveUp() {
+  void countsCallsThatTheClientCancelled() {
     server.on(KVGrpc.getRangeMethod(), (request, call) -> {});
 
     assertThatThrownBy(
@@ -114,7 +114,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void speaksOnAStreamWhenTheTestLikes() throws InterruptedException {
+  void sendsStreamMessagesOnOpenOnRequestAndOnDemand() throws InterruptedException {
     var watch = WatchGrpc.getWatchMethod();
     server.onOpen(watch, call -> call.send(WatchResponse.newBuilder().setWatchId(1).build()));
     server.on(
@@ -153,7 +153,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void letsOpenCallsFinishWhenItSendsClientsAway() throws InterruptedException {
+  void keepsOpenStreamsWorkingAfterGoAway() throws InterruptedException {
     var watch = WatchGrpc.getWatchMethod();
     server.on(watch, (request, call) -> {});
     server.on(
@@ -170,7 +170,7 @@ class ScriptedServerTest {
   }
 
   @Test
-  void servesTlsUnderOneAddress() throws IOException {
+  void servesMutualTlsOnTheGivenAddress() throws IOException {
     try (var certificates = Certificates.create();
         var secure =
             ScriptedServer.builder()

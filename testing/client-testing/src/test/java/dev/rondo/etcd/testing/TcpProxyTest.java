@@ -38,7 +38,7 @@ class TcpProxyTest {
   }
 
   @Test
-  void forwardsMoreThanItHolds() throws Exception {
+  void forwardsMoreDataThanFitsInItsBuffer() throws Exception {
     var sent = new byte[20 * 1024 * 1024];
     sent[sent.length - 1] = 1;
     try (var socket = connect()) {
@@ -88,7 +88,7 @@ class TcpProxyTest {
   }
 
   @Test
-  void holdsWhatWasSentIntoABlackHole() throws IOException {
+  void holdsDataInABlackHoleAndDeliversItWhenHealed() throws IOException {
     try (var old = connect()) {
       exchange(old, "hello");
       bridge.blackhole();
@@ -124,7 +124,7 @@ class TcpProxyTest {
 
   @Test
   @Measured
-  void letsNoMorePassThanItsLimit() throws IOException {
+  void limitsTheBandwidth() throws IOException {
     try (var socket = connect()) {
       bridge.limit(1_000_000);
       long start = System.nanoTime();

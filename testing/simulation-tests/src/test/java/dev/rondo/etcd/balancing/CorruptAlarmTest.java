@@ -96,7 +96,7 @@ class CorruptAlarmTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ENDPOINTS", "NAME", "CONNECTIONS"})
-  void theStatusAndOneWarningNameTheCorruptMember(Addressing front) {
+  void theStatusAndOneWarningReportTheCorruptMember(Addressing front) {
     try (Etcd etcd = cluster.newProcess(front).connect(Etcd.builder())) {
       SimulatedMember follower = cluster.followers().get(0);
       readFor(etcd, ofSeconds(10));
@@ -160,7 +160,7 @@ class CorruptAlarmTest {
   }
 
   @Test
-  void theWatchOfAnIdleClientLeavesTheCorruptMemberAlthoughItsRevisionIsCompacted() {
+  void anIdleWatchFailsOverFromACorruptMemberEvenIfItsRevisionIsCompacted() {
     try (Etcd etcd = connect()) {
       Watch watch = etcd.kv().watch(KeyRange.key("quiet"), batch -> {});
       List.of("a", "b", "c").forEach(key -> etcd.kv().put(key, "value"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DistantFollowerTest {
   @ParameterizedTest
   @ValueSource(ints = {900, 1_000, 1_100, 1_200, 1_300, 1_400})
-  void aWatchStaysAtItsFollower(int afterMillis) {
+  void aWatchDoesNotFailOverDuringAnElection(int afterMillis) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedMember successor = cluster.followers().get(1);
       List<ConnectionEvent> events = watchAtFirstFollower(cluster, 140, afterMillis);
@@ -41,7 +41,7 @@ class DistantFollowerTest {
   /** The near members are the first to answer then, so the others need a grace after that round. */
   @ParameterizedTest
   @ValueSource(ints = {0, 150, 300, 450, 600, 750, 900})
-  void aWatchStaysThereWhenTheLeaderHasPaused(int afterMillis) {
+  void aWatchDoesNotFailOverAfterABriefLeaderFreeze(int afterMillis) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedMember leader = cluster.leader();
       List<ConnectionEvent> events = watchAtFirstFollower(cluster, 60, afterMillis);
@@ -76,7 +76,7 @@ class DistantFollowerTest {
   }
 
   @Test
-  void aPutWaitsIfALeaderDiesThatOnlyItselfHasReported() {
+  void aPutSucceedsIfANewLeaderDiesBeforeAnyFollowerHasReportedIt() {
     var setup =
         new ClusterSetup(
             "3.6.5", 3, Integer.MAX_VALUE, Optional.empty(), Duration.ofMillis(100), 0);

@@ -35,7 +35,7 @@ class ElectionAtTokenExpiryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-500, 100, 500, 1_000, 1_500, 2_000, 5_000})
-  void itEndsTheWaitOfALargeWriteAtAFrozenLeader(int millisBeforeExpiry) {
+  void anElectionEndsTheWaitOfALargeWriteAtAFrozenLeader(int millisBeforeExpiry) {
     KvClient kv = connect();
     kv.put("key", "small");
     cluster.advance(TOKEN_TTL.minusMillis(millisBeforeExpiry));
@@ -46,7 +46,7 @@ class ElectionAtTokenExpiryTest {
   }
 
   @Test
-  void alsoAfterARestoreHasLoweredTheTermBehindASidecar() {
+  void anElectionEndsTheWaitOfALargeWriteAfterARestoreLoweredTheTermBehindASidecar() {
     process.front().addSidecar();
     for (SimulatedMember member : cluster.members()) {
       cluster.consensus().elect(member);

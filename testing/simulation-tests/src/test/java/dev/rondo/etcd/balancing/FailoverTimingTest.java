@@ -75,7 +75,7 @@ class FailoverTimingTest {
   }
 
   @Test
-  void aSlowStartDoesNotMakeAMemberLookDistantForEver() {
+  void highLatencyAtStartupDoesNotSlowDownLaterFailovers() {
     cluster.members().forEach(member -> member.delayClients(ofMillis(200)));
     KvClient late = KvClient.over(cluster.connect());
     cluster.advance(ofSeconds(2));
@@ -118,14 +118,14 @@ class FailoverTimingTest {
 
   @ParameterizedTest
   @CsvSource({"1, 600", "2, 1000", "6, 2700", "60, 5100", "600, 5100", "602, 5100"})
-  void aMemberIsUsedAgainTheSoonerTheShorterItWasDown(int seconds, int millis) {
+  void theReconnectDelayGrowsWithTheDowntimeUpToFiveSeconds(int seconds, int millis) {
     restartFollowerAfter(ofSeconds(seconds));
 
     assertThat(untilConnected()).isLessThan(ofMillis(millis));
   }
 
   @Test
-  void aMemberThatWasDownForLongIsUsedAtOnceIfItLeads() {
+  void reconnectsAtOnceToAMemberThatBecomesLeaderAfterALongDowntime() {
     cluster.consensus().elect(restartFollowerAfter(ofSeconds(60)));
     kv.get("key");
 
@@ -133,7 +133,7 @@ class FailoverTimingTest {
   }
 
   @Test
-  void aCallForAMemberThatWasDownForLongEndsThePause() {
+  void aCallToASpecificMemberSkipsItsReconnectBackoff() {
     SimulatedMember follower = restartFollowerAfter(ofSeconds(60));
     cluster.advance(ofSeconds(1));
     assertThat(events).isEmpty();
@@ -162,7 +162,7 @@ class FailoverTimingTest {
   }
 
   @Test
-  void aWatchIsCreatedElsewhereWhereTheFirstMemberIsSilent() {
+  void watchCreationFailsOverIfTheFirstMemberIsUnresponsive() {
     Watch before = kv.watch(RANGE, batch -> {});
     int used =
         cluster.members().stream().map(member -> member.watchedKeys().size()).toList().indexOf(1);
@@ -195,7 +195,7 @@ class FailoverTimingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 500, 5_000, 5_500, 6_000, 6_500, 7_000})
-  void theNextEventComesThoughTheMemberOfAQuietWatchFellSilent(int quietMillis) {
+  void anIdleWatchGetsItsNextEventAfterItsMemberBecomesUnresponsive(int quietMillis) {
     KvClient writer = KvClient.over(cluster.connect());
     List<WatchEvent> heard = new ArrayList<>();
     kv.watch(RANGE, batch -> heard.addAll(batch.events()));

@@ -25,7 +25,7 @@ class FleetTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theCopiesOfAServiceWatchDifferentMembers(boolean isConnectedFirst) {
+  void identicalClientsSpreadTheirWatchesOverAllMembers(boolean isConnectedFirst) {
     for (int i = 0; i < 90; i++) {
       Connection connection =
           isConnectedFirst ? cluster.connect() : cluster.newProcess().connect(Connection.builder());
@@ -61,7 +61,7 @@ class FleetTest {
   }
 
   @Test
-  void aClientHurriesToReconnectOnlyIfFewerThanTwoMembersServe() {
+  void aClientReconnectsAggressivelyOnlyIfFewerThanTwoMembersAreAvailable() {
     SimulatedProcess process = cluster.newProcess();
     cluster.connect(process, Connection.builder());
     List<Integer> attempts = new ArrayList<>();
@@ -89,7 +89,7 @@ class FleetTest {
   }
 
   @Test
-  void aWriteSoonAfterAnElectionDoesNotWaitForTheNextRareProbe() {
+  void aWriteRightAfterAnElectionDoesNotWaitForTheNextScheduledProbe() {
     KvClient kv = KvClient.over(cluster.connect());
     cluster.leader().kill();
     cluster.leader(); // waits for the election
@@ -136,7 +136,7 @@ class FleetTest {
   }
 
   @Test
-  void theFirstExactlyOnceWritesShareOneGrant() {
+  void theFirstExactlyOnceWritesShareOneLeaseGrant() {
     var builder = Connection.builder().exactlyOnce();
     AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), builder)).async();
     List<Object> requests = new ArrayList<>();

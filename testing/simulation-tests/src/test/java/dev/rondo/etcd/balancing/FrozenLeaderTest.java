@@ -61,7 +61,7 @@ class FrozenLeaderTest {
 
   @ParameterizedTest
   @EnumSource
-  void aPlainPutEndsWithTheElectionAndTheNextSucceedsAtOnce(PickPolicy policy) {
+  void aPlainPutFailsOnceANewLeaderIsElectedAndTheNextPutSucceedsAtOnce(PickPolicy policy) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       KvClient kv =
           KvClient.over(cluster.connect(cluster.newProcess(), Connection.builder().policy(policy)));
@@ -82,7 +82,7 @@ class FrozenLeaderTest {
   }
 
   @Test
-  void aPlainPutEndsWithTheDisconnectIfOnlyThisClientHasLostTheLeader() {
+  void aPlainPutFailsQuicklyIfOnlyThisClientIsPartitionedFromTheLeader() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       var process = cluster.newProcess();
       KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));

@@ -69,7 +69,7 @@ class HeartbeatTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 250, 1_000})
-  void thePausesVarySoThatClientsDoNotBeatInStep(int millis) {
+  void heartbeatIntervalsAreJittered(int millis) {
     var unused = new TimedWatcher(cluster, Connection.builder().heartbeat(ofMillis(millis)));
     cluster.advance(ofSeconds(5));
 
@@ -97,7 +97,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void aFailedProbeThatNobodyRepeatsDoesNotKeepTheClientAwake() {
+  void aFailedProbeDoesNotKeepTheClientBusyAfterItsWatchIsClosed() {
     Connection connection = cluster.connect();
     LeaseClient.over(connection).keep(ofSeconds(10));
     long usual = tasksDuring(ofSeconds(100));
@@ -128,7 +128,8 @@ class HeartbeatTest {
 
   @ParameterizedTest
   @CsvSource({"3.4.30, true", "3.4.31, false", "3.5.12, true", "3.5.13, false", "3.6.0, false"})
-  void renewalsNeedAHeartbeatOnlyWhereADeposedLeaderConfirmsThem(String version, boolean isNeeded) {
+  void renewalsNeedAHeartbeatOnlyOnEtcdVersionsWhereADeposedLeaderConfirmsThem(
+      String version, boolean isNeeded) {
     try (var other = new SimulatedCluster(new EventLoop(1), version)) {
       LeaseClient.over(other.connect()).keep(ofSeconds(10));
       int before = other.leader().load().probes();
@@ -155,7 +156,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void aSlowClusterGetsNoMoreProbesAndMovesNothing() {
+  void aSlowClusterCausesNoExtraProbesAndNoWatchFailover() {
     TimedWatcher watcher = new TimedWatcher(cluster, Connection.builder());
     cluster.members().forEach(member -> member.delayPeers(ofMillis(200)));
     cluster.advance(ofSeconds(5));
@@ -186,7 +187,8 @@ class HeartbeatTest {
 
   @ParameterizedTest
   @CsvSource({"5, false", "70, false", "400, false", "5, true", "70, true"})
-  void norAreABusyWatchAndItsQuietNeighbour(int pauseMillis, boolean hasTokenExpired) {
+  void aBusyWatchAndAnIdleWatchOfOneClientAreNeverStalerThanOneHeartbeat(
+      int pauseMillis, boolean hasTokenExpired) {
     try (var guarded = withJwts(ofSeconds(hasTokenExpired ? 2 : 600))) {
       KvClient writer = KvClient.over(guarded.connect(guarded.newProcess(), withPassword()));
       TimedWatcher busy = new TimedWatcher(guarded, withPassword());
@@ -204,7 +206,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void norIsTheNeighbourOfAWatchThatGetsOldChanges() {
+  void anIdleWatchStaysFreshWhileAnotherWatchReplaysHistory() {
     TimedWatcher quiet = new TimedWatcher(cluster, Connection.builder());
     Revision old = quiet.kv.put("old", "value").header().revision();
     cluster.advance(ofSeconds(30));
@@ -284,7 +286,8 @@ class HeartbeatTest {
 
   @ParameterizedTest
   @CsvSource({"3.4.23, 5, 7", "3.6.5, 1, 3"})
-  void aWatchWithALongPastIsNotFreshBeforeItCanHaveCaughtUp(String version, int least, int most) {
+  void aWatchThatReplaysALongHistoryIsNotFreshBeforeItCanHaveCaughtUp(
+      String version, int least, int most) {
     try (var other = new SimulatedCluster(new EventLoop(1), version)) {
       KvClient kv = KvClient.over(other.connect());
       for (int i = 0; i < 1_000; i++) {
@@ -305,7 +308,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void changesThatWaitForTheApplicationCountAsStaleness() {
+  void unconsumedEventsCountAsStaleness() {
     KvClient kv = KvClient.over(cluster.connect());
     WatchIterator changes = kv.watchIterator(TimedWatcher.RANGE);
     TimedWatcher.change(cluster, kv);
@@ -317,7 +320,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void aListenerHearsOfTheEndUnlessItHasLeft() {
+  void aStateListenerIsNotifiedOfCacheCloseUnlessItHasUnsubscribed() {
     KeyCache cache = KvClient.over(cluster.connect()).cache(TimedWatcher.RANGE);
     List<CacheState> staying = new ArrayList<>();
     List<CacheState> leaving = new ArrayList<>();

@@ -48,7 +48,7 @@ class HedgedReadTest {
   }
 
   @Test
-  void aLateReadIsAnsweredByASecondMember() {
+  void anOverdueReadIsAnsweredByASecondMember() {
     KvClient kv = warm(PickPolicy.QUICKEST);
     kv.put("key", "value");
     int before = received();
@@ -63,7 +63,7 @@ class HedgedReadTest {
   }
 
   @Test
-  void theLoserIsLeftToFinish() {
+  void theSlowerAttemptIsNotCancelled() {
     Connection connection = cluster.connect();
     KvClient kv = KvClient.over(connection);
     IntStream.range(0, 600).forEach(i -> kv.get("key"));
@@ -91,7 +91,7 @@ class HedgedReadTest {
   }
 
   @Test
-  void aCopyThatIsRefusedDoesNotFailTheRead() {
+  void aRejectedHedgeDoesNotFailTheRead() {
     KvClient kv = warm(PickPolicy.QUICKEST);
     cluster.followers().get(0).isolate();
     cluster.advance(ofSeconds(3));
@@ -103,7 +103,7 @@ class HedgedReadTest {
   }
 
   @Test
-  void aBurstOfLateReadsGetsOnlyTheCopiesOfTheBudget() {
+  void theBudgetLimitsHedgesInABurstOfOverdueReads() {
     AsyncKvClient kv = warm(PickPolicy.QUICKEST).async();
     int before = received();
 
@@ -114,7 +114,7 @@ class HedgedReadTest {
   }
 
   @Test
-  void aRangeIsNotCopiedForBeingLarge() {
+  void aSlowRangeReadIsNotHedgedIfItsMemberIsResponsive() {
     KvClient kv = warm(PickPolicy.QUICKEST);
     int before = received();
 
@@ -125,7 +125,7 @@ class HedgedReadTest {
   }
 
   @Test
-  void aRangeIsCopiedIfItsMemberLetsAProbeWaitToo() {
+  void aRangeReadIsHedgedIfAProbeOfItsMemberIsAlsoOverdue() {
     KvClient kv = warm(PickPolicy.QUICKEST);
     cluster.followers().get(0).delayClients(STUCK);
 
@@ -137,7 +137,7 @@ class HedgedReadTest {
 
   @ParameterizedTest
   @EnumSource(names = "QUICKEST", mode = EnumSource.Mode.EXCLUDE)
-  void otherPoliciesCopyNothingAndFindNobodySlow(PickPolicy policy) {
+  void otherPoliciesNeitherHedgeNorAvoidASlowMember(PickPolicy policy) {
     KvClient kv = warm(policy);
     int before = received();
 

@@ -55,7 +55,7 @@ class IsolatedLeaderTimingTest {
     "990, UNAVAILABLE, etcdserver: request timed out",
     "500, UNAVAILABLE, HTTP status code 504"
   })
-  void writesStayHeldIfTheOtherSideEndsTheProbeThatWaits(
+  void writesStayHeldIfEtcdOrAProxyTimesOutThePendingQuorumProbe(
       int millis, Status.Code code, String text) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       AsyncKvClient kv = KvClient.over(cluster.connect()).async();
@@ -75,7 +75,7 @@ class IsolatedLeaderTimingTest {
   }
 
   @Test
-  void aProxyThatRefusesAllProbesHoldsNoWriteBack() {
+  void writesAreNotHeldIfAProxyRejectsAllProbes() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       AsyncKvClient kv = KvClient.over(cluster.connect()).async();
       SimulatedMember leader = cluster.leader();
@@ -93,7 +93,7 @@ class IsolatedLeaderTimingTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void aWriteThatItHasTakenEndsASecondAfterTheElection(long seed) {
+  void aWriteSentToTheIsolatedLeaderFailsASecondAfterTheElection(long seed) {
     try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
       AsyncKvClient kv = KvClient.over(cluster.connect()).async();
       SimulatedMember old = cluster.leader();
@@ -114,7 +114,7 @@ class IsolatedLeaderTimingTest {
   }
 
   @Test
-  void aWriteOfAJetcdProgramWaitsForEtcdsTimeout() {
+  void aWriteThroughTheJetcdBridgeWaitsForEtcdsTimeout() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       var asJetcd = new DropInSettings(ofSeconds(40), ofSeconds(30), null, time -> code -> false);
       var builder = Connection.builder().dropIn(asJetcd).calls(call -> call.dropIn(true));
@@ -142,7 +142,7 @@ class IsolatedLeaderTimingTest {
   }
 
   @Test
-  void heldWritesGoOnAtOnceIfTheLeaderFindsItsPeersAgain() {
+  void heldWritesAreSentAtOnceWhenThePartitionHeals() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       AsyncKvClient kv = KvClient.over(cluster.connect()).async();
       SimulatedMember leader = cluster.leader();
@@ -160,7 +160,7 @@ class IsolatedLeaderTimingTest {
   }
 
   @Test
-  void aLeaderThatIsOnlySlowLosesNoWriteAndSoonHoldsNoneBack() {
+  void writesToAMerelySlowLeaderSucceedAndSoonAreNoLongerHeld() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       AsyncKvClient kv = KvClient.over(cluster.connect()).async();
       cluster.leader().lag(ofMillis(600));

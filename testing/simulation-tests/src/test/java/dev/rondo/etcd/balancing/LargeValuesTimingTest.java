@@ -39,7 +39,7 @@ class LargeValuesTimingTest {
   }
 
   @Test
-  void aValueArrivesOverASlowLine() {
+  void aLargePutSucceedsOverASlowLinkWithoutADisconnect() {
     setBandwidth(MEGABIT);
 
     assertThat(cluster.time(() -> kv.put("key", MEGABYTE))).isGreaterThan(Duration.ofSeconds(8));
@@ -48,7 +48,7 @@ class LargeValuesTimingTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aBurstOfWritesPutsOffTheDisconnectOfAQuietMemberBySecondsOnly(boolean isLeader) {
+  void aBurstOfWritesDelaysTheDisconnectOfAnUnresponsiveMemberOnlyBySeconds(boolean isLeader) {
     setBandwidth(MEGABIT);
     for (int i = 0; i < 600; i++) {
       var unused = kv.async().put("key", "x".repeat(2_000));
@@ -82,7 +82,7 @@ class LargeValuesTimingTest {
   }
 
   @Test
-  void anElectionEndsTheTimeForAValueOnAnUnknownLine() {
+  void anElectionCancelsTheExtraTimeForALargeWriteOnALinkOfUnknownBandwidth() {
     KvClient once = kv.with(call -> call.exactlyOnce(true));
     once.put("key", "small");
 
@@ -92,7 +92,7 @@ class LargeValuesTimingTest {
   }
 
   @Test
-  void aLostValueDoesNotPutOffTheEndOfAnEarlierOneOnceAnotherHasArrived() {
+  void laterLargeWritesDoNotExtendTheWaitOfWritesThatWereLostInAnElection() {
     var builder = Connection.builder().policy(PickPolicy.ROUND_ROBIN).listener(events::add);
     KvClient inTurn = KvClient.over(cluster.connect(cluster.newProcess(), builder));
     SimulatedMember next = cluster.followers().get(0);
@@ -119,7 +119,7 @@ class LargeValuesTimingTest {
   }
 
   @Test
-  void aReadLeavesAMemberThatFallsSilentInTheMiddleOfItsResponse() {
+  void aReadFailsOverIfItsMemberHangsInTheMiddleOfTheResponse() {
     kv.put("key", MEGABYTE);
     setBandwidth(80 * MEGABIT);
     var read = kv.async().get("key");

@@ -51,7 +51,7 @@ class ManyClientsTest {
   }
 
   @Test
-  void theyLeaveASlowMemberForBothOthersAndShareEvenlyAfterwards() {
+  void clientsSplitTheReadsOfASlowMemberEvenlyAndRebalanceWhenItRecovers() {
     cluster.members().forEach(member -> member.delayClients(ofMillis(8))); // so none is saturated
     startClients(ofNanos(200_000));
     assertEvenFor(4, 0.015);

@@ -63,7 +63,7 @@ class OldTokenTest {
   }
 
   @Test
-  void anOverloadCostsNone() {
+  void anOverloadCausesNoExtraLogin() {
     cluster.members().forEach(member -> member.delayClients(Duration.ofSeconds(2)));
 
     for (int i = 0; i < 10; i++) {

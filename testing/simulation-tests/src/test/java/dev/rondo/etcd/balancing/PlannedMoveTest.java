@@ -64,7 +64,7 @@ class PlannedMoveTest {
   }
 
   @Test
-  void aWatchFromAFutureRevisionDoesNotEndAnother() {
+  void aWatchFromAFutureRevisionDoesNotBreakTheMoveOfAnotherWatch() {
     Watch future =
         watcher.kv.watch(
             TimedWatcher.RANGE, options -> options.startRevision(Revision.of(1_000)), batch -> {});
@@ -78,7 +78,7 @@ class PlannedMoveTest {
   }
 
   @Test
-  void aMemberThatDoesNotAnswerKeepsAWatchForHalfASecond() {
+  void aWatchWaitsHalfASecondBeforeItMovesOffAnUnresponsiveMember() {
     watcher.process.link(follower).goAway();
     follower.freeze();
 
@@ -88,7 +88,7 @@ class PlannedMoveTest {
   }
 
   @Test
-  void aMemberThatCrashesDoesNotKeepAWatch() {
+  void aWatchMovesOffACrashedMemberWithoutWaiting() {
     follower.kill();
 
     assertThat(cluster.runUntil("it has left", () -> watcher.watch.state() != WatchState.ACTIVE))
@@ -96,7 +96,7 @@ class PlannedMoveTest {
   }
 
   @Test
-  void aChangeThatTheMemberLacksIsNotSkipped() {
+  void aMoveDoesNotSkipAChangeThatTheOldMemberHasNotApplied() {
     follower.lag(ofSeconds(10));
     long change = TimedWatcher.change(cluster, writer);
     writer.put("other", "later");

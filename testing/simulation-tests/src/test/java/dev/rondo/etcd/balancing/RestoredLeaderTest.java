@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestoredLeaderTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void aPutSucceedsThoughTheClientWasNeverWithoutAConnection(long seed) {
+  void aPutSucceedsEvenIfOneConnectionSeemedToSurviveTheRestore(long seed) {
     try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
       SimulatedProcess process = cluster.newProcess();
       KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
@@ -56,7 +56,7 @@ class RestoredLeaderTest {
   }
 
   @Test
-  void alsoIfASidecarHasKeptAllConnections() {
+  void aPutSucceedsIfASidecarKeptAllConnectionsOpenDuringTheRestore() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       restoreWithLeader(cluster, cluster.members().get(0));
       SimulatedProcess process = cluster.newProcess();

@@ -41,7 +41,7 @@ class SlowClusterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onceTheMembersAreQuickAgainAFrozenOneIsLeftAsSoonAsEver(boolean hasCalledSince) {
+  void failoverFromAFrozenMemberIsFastAgainOnceTheClusterHasRecovered(boolean hasCalledSince) {
     delayAll(ofMillis(800));
     IntStream.range(0, 3).forEach(i -> kv.get("key"));
     delayAll(Duration.ZERO);
@@ -71,7 +71,7 @@ class SlowClusterTest {
   }
 
   @Test
-  void theProbesOfSlowMembersEndWithTheCallThatCausedThem() {
+  void probingOfSlowMembersStopsOnceTheCallsHaveFinished() {
     cluster.advance(ofSeconds(1));
     delayUnevenly();
     IntStream.range(0, 3).forEach(i -> kv.get("key"));
@@ -96,7 +96,7 @@ class SlowClusterTest {
   }
 
   @Test
-  void aClientWithoutReadsComparesTheMembersOnceTheirQueuesAreGone() {
+  void aClientWithoutReadsMarksAMemberAsSlowOnlyAfterTheOverloadHasEnded() {
     cluster.advance(ofSeconds(1));
     delayUnevenly();
     Connection idle = cluster.connect();

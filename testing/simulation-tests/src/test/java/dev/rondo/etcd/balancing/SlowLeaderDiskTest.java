@@ -38,7 +38,7 @@ class SlowLeaderDiskTest {
   }
 
   @Test
-  void aLeaderThatIsNotServingKeepsItsPutButGetsNoMore() {
+  void aPendingPutWaitsAtADefragmentingLeaderButNewPutsGoElsewhere() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       KvClient kv = KvClient.over(cluster.connect());
       cluster.leader().defragment(Duration.ofSeconds(5));
@@ -52,7 +52,7 @@ class SlowLeaderDiskTest {
   }
 
   @Test
-  void theStatusWaitsForTheDiskOnlyUntilItIsHealed() {
+  void aStatusRequestWaitsForASlowDiskOnlyUntilTheDiskRecovers() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedMember leader = cluster.leader();
       Calls calls = Calls.over(cluster.connect()).at(Endpoint.parse(leader.endpoint()));
@@ -70,7 +70,7 @@ class SlowLeaderDiskTest {
 
   /** One stream would carry 20 renewals a second, and these leases need 60. */
   @Test
-  void leasesOutlastALeaderThatAppliesLate() {
+  void leasesStayAliveWhileTheLeaderAppliesEntriesSlowly() {
     try (SimulatedCluster lagging = new SimulatedCluster(1)) {
       Connection connection = lagging.connect();
       LeaseClient leases = LeaseClient.over(connection);

@@ -87,7 +87,7 @@ class SlowMemberTimingTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aThrottledMemberIsFoundEvenIfItsStallsAreUsualFromTheStart(boolean isPatient) {
+  void detectsAThrottledMemberEvenIfItsStallsAreWithinTheBaselineLatency(boolean isPatient) {
     var patient = Connection.builder().listener(events::add).liveness(ofSeconds(30), ofSeconds(30));
     KvClient reader =
         KvClient.over(isPatient ? cluster.connect(cluster.newProcess(), patient) : connection);
@@ -110,7 +110,7 @@ class SlowMemberTimingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {20, 50})
-  void shortStallsThatAreUsualFromTheStartDelayFewReads(int runsMillis) {
+  void shortStallsWithinTheBaselineLatencyDelayFewReads(int runsMillis) {
     cluster.advance(ofSeconds(1));
     startSlowly(KvClient.over(connection));
     follower.throttle(ofMillis(runsMillis), ofMillis(100));
@@ -154,7 +154,7 @@ class SlowMemberTimingTest {
 
   @ParameterizedTest
   @EnumSource
-  void aSlowFollowerCostsNothingAfterASecondAndIsBackWithinTwo(Slowness slowness) {
+  void aSlowFollowerIsAvoidedWithinASecondAndUsedAgainWithinTwoOfRecovery(Slowness slowness) {
     Period healthy = readWhileHealthy();
 
     slowness.begin.accept(follower);
@@ -200,7 +200,7 @@ class SlowMemberTimingTest {
   }
 
   @Test
-  void equalMembersGetAThirdEachAndNoCopies() {
+  void equallyFastMembersGetAThirdOfTheReadsEachWithAlmostNoHedging() {
     readWhileHealthy();
 
     Period period = readers.during(ofSeconds(3));
@@ -223,7 +223,7 @@ class SlowMemberTimingTest {
   }
 
   @Test
-  void newWatchesAndSerializableReadsStayNearWithoutAnyReadBefore() {
+  void newWatchesAndSerializableReadsUseTheNearestMemberWithoutPriorReads() {
     cluster.leader().delayClients(ofMillis(3));
     cluster.followers().get(1).delayClients(ofMillis(30));
     KvClient fresh = KvClient.over(cluster.connect());
@@ -256,7 +256,7 @@ class SlowMemberTimingTest {
   }
 
   @Test
-  void readsLeaveTheOnlyNearMemberWhenItBecomesSlow() {
+  void readsMoveToTheSecondNearestMemberWhenTheNearestBecomesSlow() {
     SimulatedMember second = cluster.followers().get(1);
     second.delayClients(ofMillis(5));
     cluster.leader().delayClients(ofMillis(30));
@@ -271,7 +271,7 @@ class SlowMemberTimingTest {
   }
 
   @Test
-  void aNearMemberThatRefusesQuicklyIsNotTheQuickest() {
+  void fastRejectionsByAnIsolatedMemberDoNotMakeTheOthersLookSlow() {
     cluster.followers().get(1).delayClients(ofMillis(10));
     cluster.leader().delayClients(ofMillis(10));
     readWhileHealthy();
@@ -285,7 +285,7 @@ class SlowMemberTimingTest {
   }
 
   @Test
-  void aClusterThatIsSlowAsAWholeGetsLittleMoreToDo() {
+  void aUniformlySlowClusterGetsFewExtraRequests() {
     readWhileHealthy();
 
     cluster
@@ -354,7 +354,7 @@ class SlowMemberTimingTest {
   }
 
   @Test
-  void aClientThatStallsFindsNoMemberSlow() {
+  void clientProcessPausesDoNotMarkAnyMemberAsSlow() {
     readWhileHealthy();
 
     for (int i = 0; i < 30; i++) {

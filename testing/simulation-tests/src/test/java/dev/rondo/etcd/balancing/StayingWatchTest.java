@@ -53,7 +53,7 @@ class StayingWatchTest {
     "ISOLATED, ISOLATED, 'it sees no leader, while another member has a quorum'",
     "TWO_SECONDS_BEHIND, BEHIND, reads are overdue at this member but not at others"
   })
-  void theStatusNamesTheVerdictAndItsReasonUntilTheMemberRecovers(
+  void theStatusReportsTheVerdictAndItsReasonUntilTheMemberRecovers(
       FollowerFault fault, MemberVerdict verdict, String reason) {
     fault.begin(follower);
     writeFor(ofSeconds(6));
@@ -70,7 +70,7 @@ class StayingWatchTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 200, 400, 600, 800})
-  void throughAnElection(int millis) {
+  void doesNotFailOverDuringAnElection(int millis) {
     cluster.advance(ofMillis(2_000 + millis));
 
     cluster.leader().kill();
@@ -80,7 +80,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void whileThereIsNoQuorumUntilEtcdEndsItsStream() {
+  void doesNotFailOverWithoutAQuorumUntilEtcdClosesTheStream() {
     List<WatchState> states = new ArrayList<>();
     watcher.watch.onStateChange(states::add);
     List<SimulatedMember> others = List.of(cluster.leader(), cluster.followers().get(1));
@@ -102,7 +102,7 @@ class StayingWatchTest {
 
   @ParameterizedTest
   @ValueSource(ints = {300, 3_000})
-  void whileAllMembersAreBehind(int millis) {
+  void doesNotFailOverWhileAllMembersLag(int millis) {
     cluster.members().forEach(member -> member.lag(ofMillis(millis)));
 
     writeFor(ofSeconds(30));
@@ -111,7 +111,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void whileTheOthersAreFrozenWhichDoNotStayHealthy() {
+  void doesNotFailOverWhileTheOtherMembersAreFrozenAndMarksThemNotConnected() {
     List<SimulatedMember> others = List.of(cluster.leader(), cluster.followers().get(1));
 
     others.forEach(SimulatedMember::freeze);
@@ -122,7 +122,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void whileItsOwnProcessStalls() {
+  void doesNotFailOverBecauseOfClientProcessPauses() {
     for (int i = 0; i < 100; i++) {
       watcher.process.pause();
       cluster.advance(ofMillis(400));
@@ -135,7 +135,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void everLongerIfItStallsEachMemberThatServesIt() {
+  void backsOffFailoversIfEachMemberThatServesTheWatchStalls() {
     stallItsMemberForHalfAMinute();
     long first = watcher.moves();
 
@@ -159,7 +159,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void throughAStallIfItsRevisionWasCompacted() {
+  void waitsOutAShortStallIfItsRevisionWasCompacted() {
     writer.put("other", "first");
     cluster.consensus().compact(writer.put("other", "second").header().revision().value());
 
@@ -175,7 +175,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void butEndsRatherThanStayAtAMemberThatHangs() {
+  void endsAsCompactedIfItsRevisionWasCompactedAndItsMemberKeepsHanging() {
     writer.put("other", "first");
     cluster.consensus().compact(writer.put("other", "second").header().revision().value());
 
@@ -186,7 +186,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void butACacheReadsItsRangeAgainOnceItsMemberIsStale() {
+  void aCacheWithACompactedRevisionReloadsOnceItsMemberIsStale() {
     KeyCache cache = watcher.kv.cache(TimedWatcher.RANGE);
     watcher.watch.close();
     writer.put("other", "first");
@@ -202,7 +202,7 @@ class StayingWatchTest {
 
   /** This version gets no progress request, whose response would show that it has caught up. */
   @Test
-  void whileItCatchesUpOnALongPast() {
+  void delaysFailoverWhileItReplaysALongHistory() {
     try (var old = new SimulatedCluster(new EventLoop(1), "3.4.23")) {
       SimulatedMember host = old.followers().get(0);
       KvClient other = KvClient.over(old.connect());
@@ -226,7 +226,7 @@ class StayingWatchTest {
   }
 
   @Test
-  void andRenewalsStayAtALeaderThatIsBehind() {
+  void leaseRenewalsDoNotFailOverFromALaggingLeader() {
     LeaseClient.over(watcher.connection).keep(ofSeconds(10));
     SimulatedMember leader = cluster.leader();
 

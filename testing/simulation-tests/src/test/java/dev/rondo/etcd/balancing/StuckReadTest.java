@@ -43,7 +43,7 @@ class StuckReadTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void staysIfTheOnlySignOfAQuorumCameJustBeforeTheProbes(long seed) {
+  void doesNotFailOverIfTheOnlyEvidenceOfAQuorumPredatesTheProbes(long seed) {
     try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
       List<ConnectionEvent> events = new ArrayList<>();
       var quickest = Connection.builder().policy(PickPolicy.QUICKEST).listener(events::add);
@@ -67,7 +67,7 @@ class StuckReadTest {
   /** A probe then times out just when the others refuse theirs, because the leader has changed. */
   @ParameterizedTest
   @ValueSource(ints = {1_000, 1_025, 1_050, 1_075, 1_100, 1_150})
-  void leavesAnIsolatedLeaderSoonAfterTheElection(int electionMillis) {
+  void failsOverFromAnIsolatedLeaderSoonAfterTheElection(int electionMillis) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
       AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), inTurn)).async();
@@ -85,7 +85,7 @@ class StuckReadTest {
   }
 
   @Test
-  void leavesAHungMemberThatHasAnsweredAnEmptyTransaction() {
+  void failsOverFromAHungMemberEvenIfItAnsweredAnEmptyTransaction() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
       Connection connection = cluster.connect(cluster.newProcess(), inTurn);
@@ -107,7 +107,7 @@ class StuckReadTest {
 
   /** It would otherwise wait there for etcd's timeout of 7 s. */
   @Test
-  void leavesASecondFaultyMemberOnceItIsStuck() {
+  void failsOverAgainIfTheSecondMemberAlsoHangs() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
       AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), inTurn)).async();

@@ -30,7 +30,7 @@ class ThousandClientsTest {
   }
 
   @Test
-  void theyStartWithinASecondAndSpreadTheirWatches() {
+  void allClientsStartWithinASecondAndSpreadTheirWatches() {
     fleet.workFor(ofSeconds(1));
 
     assertThat(fleet.registrations()).hasSize(CLIENTS);
@@ -50,12 +50,12 @@ class ThousandClientsTest {
   }
 
   @Test
-  void theyKeepTheirLeasesWhenTheLeaderDies() {
+  void allClientsKeepTheirLeasesWhenTheLeaderDies() {
     assertRecoveryFrom(() -> cluster.leader().kill());
   }
 
   @Test
-  void theyKeepTheirLeasesWhenTheClusterRestarts() {
+  void allClientsKeepTheirLeasesWhenTheClusterRestarts() {
     assertRecoveryFrom(
         () -> {
           cluster.members().forEach(SimulatedMember::kill);

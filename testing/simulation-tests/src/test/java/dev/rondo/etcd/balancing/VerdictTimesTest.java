@@ -44,7 +44,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void aFrozenFollower() {
+  void aFrozenFollowerBecomesSilentAndThenNotConnectedInTheDocumentedTimes() {
     follower.freeze();
     CompletableFuture<?> reads = readAtEachMember();
 
@@ -58,7 +58,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void aHungDisk() {
+  void aFollowerWithAHungDiskIsAvoidedAndDisconnectedInTheDocumentedTimes() {
     follower.slowDisk(ofHours(1));
     cluster.await(kv.put("key", "value"));
     CompletableFuture<?> reads = readAtEachMember();
@@ -71,7 +71,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void anIsolatedFollower() {
+  void anIsolatedFollowerBecomesBehindInTheDocumentedTime() {
     follower.isolate();
     var unused = readAtEachMember();
 
@@ -79,7 +79,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void anIsolatedLeader() {
+  void anIsolatedLeaderBecomesNoQuorumAndThenIsolatedInTheDocumentedTimes() {
     leader.isolate();
     CompletableFuture<?> write = kv.put("key", "value");
 
@@ -93,7 +93,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void aWatchAtAMemberThatAppliesNothing() {
+  void aWatchedMemberThatAppliesNothingBecomesBehindInTheDocumentedTime() {
     SimulatedMember watched = watch();
     watched.delayPeers(ofHours(1));
 
@@ -101,7 +101,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void aWatchWithoutAQuorum() {
+  void aWatchedMemberWithoutAQuorumBecomesStaleInTheDocumentedTime() {
     SimulatedMember watched = watch();
     cluster.members().forEach(member -> member.delayPeers(ofHours(1)));
 
@@ -109,7 +109,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void aSlowFollower() {
+  void aSlowFollowerIsMarkedSlowInTheDocumentedTime() {
     for (int i = 0; i < 100; i++) {
       cluster.await(readAtEachMember());
     }
@@ -121,7 +121,7 @@ class VerdictTimesTest {
   }
 
   @Test
-  void aFrozenFollowerTakesLongestIfAllAreFarAway() {
+  void disconnectingAFrozenFollowerTakesTheDocumentedMaximumIfAllMembersAreDistant() {
     cluster.members().forEach(member -> member.delayClients(ofMillis(1_200)));
     var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN); // so no probe starts earlier
     Connection distant = cluster.connect(cluster.newProcess(), inTurn);

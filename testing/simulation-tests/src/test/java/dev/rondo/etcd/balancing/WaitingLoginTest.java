@@ -57,7 +57,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void ifAllMembersAreSlowItStaysAndCostsFewProbes() {
+  void theLoginIsNotRetriedAndCausesFewProbesIfAllMembersAreSlow() {
     cluster.members().forEach(member -> member.lag(ofSeconds(6)));
     CompletableFuture<?> read = read(cluster.newProcess());
     cluster.advance(ofSeconds(1));
@@ -71,7 +71,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itsProbesDoNotAskAgainForAStatusThatNeedsTheToken() {
+  void probesDuringALoginDoNotRepeatAStatusRequestThatNeedsTheToken() {
     List<Object> requests = new ArrayList<>();
     cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(5)));
     var unused = read(cluster.newProcess());
@@ -84,7 +84,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void atBusyMembersItsProbesBecomeRareAndAskForNoQuorum() {
+  void probesOfBusyMembersDuringALoginAreRareAndIncludeNoQuorumProbe() {
     List<Object> requests = new ArrayList<>();
     for (SimulatedMember member : cluster.members()) {
       member.delayClients(ofMillis(300));
@@ -113,7 +113,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void afterASlowOneWatchesStayAtABusyMemberForAsLongAgain() {
+  void aSlowLoginDelaysWatchFailoverFromABusyMemberByItsOwnDuration() {
     cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(8)));
     KvClient.over(connect(cluster.newProcess())).watch(KeyRange.prefix("config/"), batch -> {});
     SimulatedMember issuer = logins.get(0);
@@ -127,7 +127,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void afterwardsAStatusIsOneRequest() {
+  void afterTheLoginAStatusProbeIsASingleRequest() {
     cluster.await(read(cluster.newProcess()));
     cluster.advance(ofSeconds(5));
     List<Object> requests = new ArrayList<>();
@@ -139,7 +139,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itStaysAtAMemberThatIsSlowInEverything() {
+  void theLoginIsNotRetriedIfItsMemberIsSlowForAllRequests() {
     cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(5)));
     CompletableFuture<?> read = read(cluster.newProcess());
     cluster.runUntil("the login has arrived", () -> !logins.isEmpty());
@@ -152,7 +152,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itLeavesASilentMemberOnceABalancerHasShownAnother() {
+  void theLoginFailsOverFromAFrozenMemberOnceTheLoadBalancerOffersAnother() {
     SimulatedMember follower = cluster.followers().get(0);
     follower.load().setLoginWork(ofSeconds(1));
     SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
@@ -167,7 +167,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itIsNotSentAgainWhileABusyClusterNeedsAMinuteForIt() {
+  void theLoginIsNotRetriedEvenIfABusyClusterTakesAMinute() {
     cluster.members().forEach(member -> member.load().setLoginWork(ofMinutes(1)));
 
     cluster.await(read(cluster.newProcess()));
@@ -176,7 +176,8 @@ class WaitingLoginTest {
   }
 
   @Test
-  void aChangedPasswordFileEndsThePauseAfterARefusal(@TempDir Path folder) throws IOException {
+  void aChangedPasswordFileEndsTheBackoffAfterARejectedLogin(@TempDir Path folder)
+      throws IOException {
     Path file = Files.writeString(folder.resolve("password"), LoginSetup.WRONG_PASSWORD);
     var builder =
         Connection.builder().userFrom("shop", file).calls(call -> call.timeout(ofMinutes(2)));
@@ -191,7 +192,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void aTokenOutlastsARestartAlthoughItsSuccessorIsRefused(@TempDir Path folder)
+  void theOldTokenStaysInUseAfterAMemberRestartIfNewLoginsAreRejected(@TempDir Path folder)
       throws IOException {
     Path file = Files.writeString(folder.resolve("password"), "right");
     KvClient kv =
@@ -212,7 +213,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void oneThatIsLostWithTheLeaderIsSentAgainBeforeEtcdsTimeout() {
+  void aLoginThatIsLostWithTheLeaderIsRetriedBeforeEtcdsTimeout() {
     SimulatedProcess process = cluster.newProcess();
     SimulatedMember leader = cluster.leader();
     process.link(leader).block();
@@ -227,7 +228,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itStaysInTheQueueOfABusyMemberDuringAnElection() {
+  void aLoginQueuedAtABusyMemberIsNotRetriedAfterAnElection() {
     for (SimulatedMember member : cluster.members()) {
       member.delayClients(ofMillis(300));
       member.load().setLoginWork(ofSeconds(20));
@@ -242,7 +243,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itOutlastsThreeSecondsOfSilenceWhileTheOthersAreBusyToo() {
+  void theLoginIsNotRetriedDuringAThreeSecondFreezeIfTheOtherMembersAreBusy() {
     for (SimulatedMember member : cluster.members()) {
       member.delayClients(ofMillis(300));
       member.load().setLoginWork(ofSeconds(1));

@@ -47,13 +47,13 @@ class WatchFailoverTest {
   }
 
   @Test
-  void aFasterHeartbeatShortensThat() {
+  void aFasterHeartbeatShortensTheEventDelay() {
     assertThat(longestDelay(() -> Connection.builder().heartbeat(ofMillis(250)), 0))
         .isLessThan(ofMillis(500));
   }
 
   @Test
-  void soDoReads() {
+  void frequentReadsShortenTheEventDelay() {
     assertThat(longestDelay(Connection::builder, /* readsPerSecond= */ 20))
         .isLessThan(ofMillis(450));
   }
@@ -102,7 +102,7 @@ class WatchFailoverTest {
   }
 
   @Test
-  void aFleetSpreadsOverTheOtherMembersAndOverTime() {
+  void failoversOfManyClientsAreSpreadOverTheOtherMembersAndOverTime() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedMember follower = cluster.followers().get(0);
       KvClient writer = KvClient.over(cluster.connect());
@@ -128,7 +128,7 @@ class WatchFailoverTest {
   }
 
   @Test
-  void aLockIsHandedOverAsSoon() {
+  void aWaiterGetsTheLockWithinASecondAndAHalfIfItsWatchedMemberFails() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedMember follower = cluster.followers().get(0);
       HeldLock held = CoordinationClient.over(cluster.connect()).lock("job").acquire(ofSeconds(1));

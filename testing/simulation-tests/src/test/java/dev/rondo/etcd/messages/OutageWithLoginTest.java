@@ -40,7 +40,7 @@ class OutageWithLoginTest {
 
   @ParameterizedTest
   @EnumSource(Addressing.class)
-  void callsAndLocksWhoseDeadlinesFollowARestartAreNotDenied(Addressing front) {
+  void callsAndLocksThatTimeOutAfterARestartDoNotFailWithAccessDenied(Addressing front) {
     Etcd etcd = cluster.newProcess(front).connect(Etcd.builder().user("shop", "right"));
     etcd.kv().put("key", "value");
     cluster.members().forEach(SimulatedMember::kill);

@@ -55,7 +55,8 @@ class TimeoutMessagesTest {
   /** The members freeze later and later, so that each request is the one that times out. */
   @ParameterizedTest(name = "{index}: {0}")
   @MethodSource("operations")
-  void whicheverRequestTimesOut(String name, Consumer<Etcd> operation) {
+  void reportsTheOperationAndItsFullTimeoutWhicheverRequestTimesOut(
+      String name, Consumer<Etcd> operation) {
     List<EtcdException> failures = new ArrayList<>();
 
     for (int millis = 0; millis <= 150; millis += 15) {

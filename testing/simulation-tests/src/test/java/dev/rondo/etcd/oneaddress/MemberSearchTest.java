@@ -84,7 +84,7 @@ class MemberSearchTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NAME", "CONNECTIONS"})
-  void oneEntryShowsAConnectionToEachMemberAndAnIdleHourAddsNone(Addressing kind) {
+  void oneEndpointConnectsToEachMemberAndOpensNoMoreConnectionsWhileIdle(Addressing kind) {
     List<ConnectionEvent> events = new ArrayList<>();
     Client client = start(kind, front -> {}, Connection.builder().listener(events::add));
     cluster.runUntil("all are found", () -> client.members().size() == 3);
@@ -104,7 +104,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aRandomBalancerTakesAboutSixConnectionsAndGivesAlmostEachClientTheLeaderAtOnce() {
+  void aRandomLoadBalancerCostsAboutSixConnectionsAndMostClientsFindTheLeaderAtOnce() {
     for (int i = 0; i < 50; i++) {
       start(CONNECTIONS);
     }
@@ -131,7 +131,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void norDoesTheAddressThatOneMemberAdvertises() {
+  void aMembersAdvertisedAddressCostsNoFurtherConnection() {
     Client client =
         start(
             Addressing.ENDPOINTS,
@@ -145,7 +145,7 @@ class MemberSearchTest {
 
   @ParameterizedTest(name = "with a login: {0}")
   @ValueSource(booleans = {false, true})
-  void norDoesAClusterOfOne(boolean hasLogin) {
+  void aSingleMemberClusterCostsNoFurtherConnection(boolean hasLogin) {
     var strict = new LoginSetup(ofMinutes(5), /* isJwt= */ true, /* isStrict= */ true);
     useCluster(1, Optional.of(strict).filter(any -> hasLogin));
     ConnectionBuilder<Connection> builder = Connection.builder();
@@ -164,7 +164,7 @@ class MemberSearchTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void theSettingLimitsTheConnections(int limit) {
+  void maxConnectionsPerEndpointLimitsTheSearch(int limit) {
     Client client = start(NAME, front -> {}, Connection.builder().maxConnectionsPerEndpoint(limit));
 
     cluster.advance(ofMinutes(10));
@@ -174,7 +174,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void membersThatAreSlowToConnectGetOneTryAtATimeWithPauses() {
+  void connectionAttemptsArePacedIfMembersAreSlowToConnect() {
     cluster.members().forEach(member -> member.delayClients(ofMillis(400)));
     Client client =
         start(CONNECTIONS, front -> front.offer(List.of(cluster.leader())), Connection.builder());
@@ -206,7 +206,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void sessionAffinityGetsNineTriesAndThenQuiet() {
+  void stopsSearchingAfterNineAttemptsUnderSessionAffinity() {
     Client client =
         start(CONNECTIONS, front -> front.offer(List.of(cluster.leader())), Connection.builder());
 
@@ -219,7 +219,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aMemberThatHasTakenOverTheAddressOfARemovedOneGetsAFewTriesAndThenQuiet() {
+  void findsTheMemberThatReplacedARemovedOneAndThenStopsSearching() {
     SimulatedMember removed = cluster.followers().get(0);
     SimulatedMember successor = cluster.followers().get(1);
     Client client =
@@ -237,7 +237,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aClientLeavesItsOnlyMemberOnceTheBalancerHasTakenThatOut() {
+  void failsOverFromItsOnlyMemberOnceTheLoadBalancerRoutesToAnother() {
     SimulatedMember follower = cluster.followers().get(0);
     Client client =
         start(CONNECTIONS, front -> front.offer(List.of(follower)), Connection.builder());
@@ -270,7 +270,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aNewAddressOfTheNameIsFoundWithinAMinute() {
+  void findsANewDnsAddressWithinAMinute() {
     Client client =
         start(NAME, front -> front.offer(List.of(cluster.leader())), Connection.builder());
     cluster.advance(ofMinutes(10));
@@ -298,7 +298,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aBalancerThatAllowsOneConnectionKeepsIt() {
+  void keepsWorkingAndStopsSearchingIfTheLoadBalancerAllowsOnlyOneConnection() {
     Client client = start(CONNECTIONS, front -> front.limitConnections(1), Connection.builder());
     cluster.advance(ofHours(1));
 
@@ -308,7 +308,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aBalancerThatKeepsClosingConnectionsGetsABurstOfTriesAndThenOneInTwoSeconds() {
+  void rateLimitsTheSearchIfTheLoadBalancerKeepsClosingConnections() {
     Client client = start(CONNECTIONS);
     int cuts = 120;
 

@@ -38,7 +38,7 @@ class OneAddressFailoverTest {
     "FROZEN, true, false",
     "ISOLATED, true, true"
   })
-  void aNameAndABalancerOfConnectionsAreAsGoodAsThreeEndpointsAlsoInASecondFault(
+  void aDnsNameOrTcpLoadBalancerFailsOverAsFastAsThreeEndpointsInRepeatedFaults(
       Fault fault, boolean isLeader, boolean hasLogin) {
     try (var faulty = new FaultyCluster(1, hasLogin)) {
       List<IdleApplication> direct = faulty.start(Addressing.ENDPOINTS, 4);
@@ -71,7 +71,7 @@ class OneAddressFailoverTest {
     "BEHIND, false",
     "HUNG_DISK, false"
   })
-  void aFaultyFollowerBehindABalancerOfRequestsCostsLittle(Fault fault, boolean hasLogin) {
+  void aFaultyFollowerBehindAGrpcLoadBalancerCausesOnlyShortDelays(Fault fault, boolean hasLogin) {
     try (var faulty = new FaultyCluster(1, hasLogin)) {
       List<IdleApplication> all = faulty.start(Addressing.REQUESTS, 6);
       List<IdleApplication> roundRobin = all.subList(0, 3);

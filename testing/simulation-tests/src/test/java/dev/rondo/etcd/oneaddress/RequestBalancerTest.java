@@ -77,7 +77,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void theEndpointNamesNoMemberAndIsNotSearched() {
+  void theEndpointStatusListsNoMemberAndTheClientDoesNotSearchForMembers() {
     int dialed = process.front().dialed();
 
     cluster.advance(ofMinutes(30));
@@ -99,7 +99,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void norDoesAWatchMoveThatBeginsInTheFuture() {
+  void aWatchFromAFutureRevisionDoesNotFailOverWithoutAFault() {
     var unused =
         kv.watch(
             KeyRange.prefix("config/"),
@@ -112,7 +112,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aWatchFromTheFutureDoesNotMakeItsNeighbourLookCurrent() {
+  void aWatchFromAFutureRevisionDoesNotMakeAnotherWatchLookCurrent() {
     process.front().offer(cluster.followers());
     Watch neighbour = kv.watch(KeyRange.key("other"), batch -> {});
     var unused =
@@ -128,7 +128,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aWatchFromTheFutureLeavesAHungMemberOnceItsRevisionIsReached() {
+  void aWatchFromAFutureRevisionFailsOverFromAHungMemberOnceTheRevisionIsReached() {
     List<WatchEvent> received = new ArrayList<>();
     process.front().offer(cluster.followers());
     var unused =
@@ -169,7 +169,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aWatchLeavesAFrozenMemberThatTheBalancerHasTakenOut() {
+  void aWatchFailsOverFromAFrozenMemberThatTheLoadBalancerHasRemoved() {
     List<WatchEvent> received = new ArrayList<>();
     process.front().offer(cluster.followers());
     var unused = kv.watch(KeyRange.prefix("config/"), batch -> received.addAll(batch.events()));
@@ -201,7 +201,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aLargeReadThatIsSlowEverywhereIsNotCopied() {
+  void aLargeReadThatIsSlowEverywhereIsNotHedged() {
     cluster.members().forEach(member -> member.load().setWork(key -> ofSeconds(3)));
     int before = reads();
 
@@ -214,7 +214,7 @@ class RequestBalancerTest {
    * With this policy it is cancelled and retried, so each attempt needs more time than the last.
    */
   @Test
-  void aLargeReadThatIsSlowEverywhereFinishesBesideAFrozenMember() {
+  void aLargeReadThatIsSlowEverywhereFinishesEvenIfAMemberIsFrozen() {
     SimulatedProcess other = cluster.newProcess(Addressing.REQUESTS);
     other.front().goRound();
     KvClient inTurn =
@@ -227,7 +227,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void ifAllSmallReadsAreSlowTheirCopiesSoonEnd() {
+  void hedgingSoonBecomesRareIfAllSmallReadsAreSlow() {
     cluster.members().forEach(member -> member.load().setWork(key -> ofMillis(600)));
     readInParallel(10, 10);
     int before = reads();
@@ -251,7 +251,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void theBudgetCarriesManyCallersPastAFrozenMember() {
+  void theHedgeBudgetSufficesForManyCallersWhileAMemberIsFrozen() {
     cluster.followers().get(0).freeze();
     int before = reads();
 
@@ -278,7 +278,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void writesGoOnAfterARestoreThatHasNotBrokenTheConnection() {
+  void writesSucceedAfterARestoreThatHasNotBrokenTheConnection() {
     SimulatedProcess sidecar = cluster.newProcess(Addressing.REQUESTS);
     sidecar.front().offer(List.of(cluster.leader()));
     KvClient direct = KvClient.over(cluster.connect(sidecar, Connection.builder()));
@@ -304,7 +304,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aReadIsCopiedWhileALargeWriteIsStuckAtAFrozenMember() {
+  void aReadIsHedgedWhileALargeWriteIsStuckAtAFrozenMember() {
     SimulatedMember frozen = cluster.followers().get(0);
     process.front().offer(List.of(frozen));
     frozen.freeze();
@@ -318,7 +318,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aCacheWaitsWhileAnotherClusterIsRefused() {
+  void aCacheStaysInReloadingDuringAClusterIdMismatch() {
     KeyCache cache = kv.cache(KeyRange.all());
     cluster.consensus().memberWasReplaced();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SheddingProxyTest {
   @ParameterizedTest(name = "status {0} for {1} requests in a row")
   @CsvSource({"503, 3", "429, 20"})
-  void refusalsCostNoConnection(int code, int inARow) {
+  void rejectedRequestsCauseNoReconnect(int code, int inARow) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedProcess process = cluster.newProcess();
       process.front().addSidecar();
@@ -42,7 +42,7 @@ class SheddingProxyTest {
   }
 
   @Test
-  void aRefusedFirstProbeDoesNotLetAnotherClusterIn() {
+  void aRejectedFirstProbeDoesNotBypassTheClusterIdCheck() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
       KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FirstSeedsTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void theClientKeepsItsPromisesUnderTheFaultsOf(long seed) {
+  void clientGuaranteesHoldUnderTheFaultsOfTheFirstSeeds(long seed) {
     SeededRun.runAll(seed);
   }
 }

@@ -31,7 +31,7 @@ class SeededRunTest {
   }
 
   @Test
-  void theFirstSeedsReachEveryFaultAndWhatFollowsFromIt() {
+  void theFirstSeedsCoverEveryFaultAndItsConsequences() {
     Set<String> missing =
         new TreeSet<>(
             List.of(
@@ -112,7 +112,7 @@ class SeededRunTest {
   }
 
   @Test
-  void aFailureHasItsSeedTheLastEventsAndTheCommandThatReplaysIt() {
+  void aFailureReportsItsSeedTheLastEventsAndTheReplayCommand() {
     SeededRun run = new SeededRun(7);
     run.context.history.onCommit(
         entry -> run.context.check(entry.revision() < 5, "revision %s is wrong", entry.revision()));

@@ -33,7 +33,7 @@ class SeedsTest {
   }
 
   @Test
-  void theClientKeepsItsPromisesUnderTheFaultsOfEachSeed() {
+  void clientGuaranteesHoldUnderTheFaultsOfEachSeed() {
     // The usual seeds leave the other processors to the tests that run beside them.
     (System.getProperty("rondo.seeds") == null ? seeds() : seeds().parallel())
         .forEach(SeededRun::runAll);
@@ -64,7 +64,7 @@ class SeedsTest {
         5_004_690,
         6_002_924
       })
-  void rareSeedsPass(long seed) {
+  void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);
   }
 }

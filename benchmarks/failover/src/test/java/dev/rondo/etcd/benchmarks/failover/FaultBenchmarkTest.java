@@ -38,7 +38,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void oneAddressHasEachFrontAndNewcomers() throws Exception {
+  void theOneAddressPresetReportsEachLoadBalancerAndNewlyStartedClients() throws Exception {
     String tables =
         run(
             "--preset=one-address --tables=faults --clients=Rondo --faults=follower-frozen --security=tls-login --per-role=1 --newcomers=1");
@@ -52,7 +52,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void oneAddressCountsTheConnectionsOfIdleClients() throws Exception {
+  void theOneAddressPresetCountsTheConnectionsOfIdleClients() throws Exception {
     assertThat(
             run(
                 "--preset=one-address --tables=cost --clients=Rondo --fronts=endpoints,dns --per-role=1 --start-seconds=1 --idle-seconds=1"))
@@ -60,7 +60,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void failoverHasBusyCallersOfEachLibrary() throws Exception {
+  void theFailoverPresetHasAColumnForEachClientLibrary() throws Exception {
     String tables =
         run(
             "--preset=failover --clients=rondo,exactly-once,jetcd,ibm --faults=kill --victims=follower --transport=plaintext");
@@ -72,7 +72,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void lateEventsHasOnlyWatches() throws Exception {
+  void theLateEventsPresetMeasuresOnlyWatches() throws Exception {
     String tables =
         run("--preset=late-events --clients=rondo,reading --faults=frozen --watchers=3");
 
@@ -84,7 +84,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void slowHasAThrottledFollowerAndDistantMembers() throws Exception {
+  void theSlowPresetReportsAThrottledFollowerAndDistantMembers() throws Exception {
     assertThat(run("--preset=slow --clients=Rondo --rows=throttled,serializable"))
         .contains(
             "| a follower runs 40 ms of every 200 |",
@@ -94,7 +94,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void valueSizesHasAColumnForEachSize() throws Exception {
+  void theValueSizesPresetHasAColumnForEachSize() throws Exception {
     String tables = run("--preset=value-sizes --sizes=100,500000 --faults=follower-frozen");
 
     assertThat(tables).contains("member, 100 B |", "member, 500000 B |");
@@ -102,7 +102,7 @@ class FaultBenchmarkTest {
   }
 
   @Test
-  void pictureDrawsALaneForEachClient(@TempDir Path folder) throws Exception {
+  void thePicturePresetDrawsALaneForEachClient(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("calls.svg");
 
     var unused = run("--preset=picture --clients=Rondo --picture=" + file);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FaultSettingsTest {
   @Test
-  void theDefaultIsTheTableOfTheReadme() {
+  void theDefaultsSelectTheScenariosOfTheReadmeTable() {
     FaultSettings settings = parse("--rounds=9");
 
     assertThat(settings.scenarios)
@@ -45,7 +45,7 @@ class FaultSettingsTest {
       --preset=value-sizes --sizes=100 --faults=follower-killed | a follower is killed
       --preset=picture | the leader is frozen
       """)
-  void presetsTakeAllSpellings(String options, String row) {
+  void presetsAcceptAlternativeOptionSpellings(String options, String row) {
     assertThat(parse(options).scenarios).map(FaultScenario::toString).containsExactly(row);
   }
 
@@ -64,7 +64,7 @@ class FaultSettingsTest {
       --pause-millis=30 | --pause-millis needs --readers or --writers
       --picture=all.svg | --picture needs --faults=leader-frozen
       """)
-  void saysWhatIsAllowed(String options, String message) {
+  void rejectsInvalidOptionsAndExplainsWhy(String options, String message) {
     assertThatThrownBy(() -> parse(options)).hasMessageStartingWith(message);
   }
 

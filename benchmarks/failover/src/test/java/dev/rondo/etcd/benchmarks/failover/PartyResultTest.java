@@ -44,13 +44,13 @@ class PartyResultTest {
   }
 
   @Test
-  void aMemberIsUsedAgainWithItsFirstResponseAfterItIsBack() {
+  void usedAgainIsTheTimeUntilTheFirstResponseOfTheRecoveredMember() {
     assertThat(evaluate(write(3, 3, 7), write(7, 7, 8), write(9, 9, 7)).usedAgain()).isEqualTo(2);
     assertThat(evaluate(write(3, 3, 7), write(7, 7, 8)).usedAgain()).isInfinite();
   }
 
   @Test
-  void anEventThatHasNotComeCountsUntilTheEnd() {
+  void aMissingEventCountsAsLateUntilTheEndOfTheRound() {
     List<String> heard = List.of("0 5 0", "1 5 0", "0 1000000005 1", "0 2000000005 2");
 
     assertThat(Lateness.of(heard, WRITES, 1, 9 * SECOND)).isEqualTo(new Lateness(8, 0));

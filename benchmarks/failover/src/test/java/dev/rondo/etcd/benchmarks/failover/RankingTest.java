@@ -11,7 +11,7 @@ class RankingTest {
   private static final double[] QUICK = {1, 1, 1, 1, 1, 1, 1, 1, 1};
 
   @Test
-  void marksAllThatAreNotSlowerInEightOfNineRounds() {
+  void highlightsAllClientsExceptThoseThatAreSlowerInEightOfNineRounds() {
     double[] slow = {0, 8, 8, 8, 8, 8, 8, 8, 8};
 
     assertThat(Ranking.cells(List.of(slow, QUICK, QUICK)))
@@ -19,20 +19,20 @@ class RankingTest {
   }
 
   @Test
-  void sevenOfNineRoundsMayBeChance() {
+  void beingSlowerInSevenOfNineRoundsIsNotSignificant() {
     double[] oftenSlow = {0, 0, 8, 8, 8, 8, 8, 8, 8};
 
     assertThat(Ranking.cells(List.of(oftenSlow, QUICK))).containsExactly("8.0†", "1.0");
   }
 
   @Test
-  void fiveRoundsShowNoOrder() {
+  void fiveRoundsAreTooFewForARanking() {
     assertThat(Ranking.cells(List.of(new double[] {8, 8, 8, 8, 8}, new double[5])))
         .containsExactly("8.0", "0.0");
   }
 
   @Test
-  void theMedianOfAHundredRoundsIsBetweenTheFortiethAndTheSixtyFirst() {
+  void theMedianIntervalOfAHundredRoundsSpansRanksFortyToSixtyOne() {
     assertThat(MedianInterval.of(IntStream.rangeClosed(1, 100).asDoubleStream().toArray()))
         .contains(new MedianInterval(40, 61));
   }

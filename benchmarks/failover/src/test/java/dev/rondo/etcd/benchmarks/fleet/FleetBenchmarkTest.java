@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @FullRun.Programs
 class FleetBenchmarkTest {
   @Test
-  void bothFleetsGetToWorkInEachPhase() throws Exception {
+  void theRondoAndJetcdFleetsCompleteEachPhase() throws Exception {
     List<String> brief =
         List.of("--sizes=3", "--rounds=1", "--idle-seconds=1", "--phase-seconds=1");
 

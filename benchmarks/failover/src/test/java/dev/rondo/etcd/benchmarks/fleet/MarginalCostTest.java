@@ -12,7 +12,7 @@ class MarginalCostTest {
   private final MarginalCost cost = new MarginalCost(List.of(10, 110));
 
   @Test
-  void etcdsOwnWorkIsNoCostOfAClient() {
+  void excludesEtcdsBaseLoadFromTheCostPerClient() {
     cost.addIdle("Rondo", 0, 10, idle(10, 0.7, 150));
     cost.addIdle("Rondo", 0, 110, idle(20, 5.4, 3_100));
 

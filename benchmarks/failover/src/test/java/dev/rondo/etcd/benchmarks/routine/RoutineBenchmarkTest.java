@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @FullRun.Programs
 class RoutineBenchmarkTest {
   @Test
-  void bothClientsMeetARollingRestart() throws Exception {
+  void measuresRondoAndJetcdDuringARollingRestart() throws Exception {
     List<String> brief = List.of("--events=restarts", "--restarts=1", "--fleet=2");
 
     String table = RoutineBenchmark.run(Path.of(".."), brief);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberMetricsTest {
   @Test
-  void namesAMissingMetric() {
+  void reportsTheNameOfAMissingMetric() {
     var metrics = new MemberMetrics("# TYPE watches gauge\nwatches_total 3\n");
 
     assertThatThrownBy(() -> metrics.value("watches")).hasMessage("etcd has no metric watches");

@@ -13,7 +13,7 @@ class ThroughputTableTest {
   private final ThroughputTable table = new ThroughputTable();
 
   @Test
-  void comparesWithTheFastestClientThatHasNoRondoInIt() {
+  void comparesWithTheFastestClientThatIsNotBasedOnRondo() {
     addRounds(ThroughputClient.RONDO, 2500, 2500, 2500);
     addRounds(ThroughputClient.BATCHING, 5000, 10_000, 12_000);
     addRounds(ThroughputClient.JETCD_OVER_RONDO, 9000, 9000, 9000);

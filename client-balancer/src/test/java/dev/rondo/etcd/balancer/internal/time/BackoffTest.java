@@ -13,7 +13,7 @@ class BackoffTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   @Property(tries = 200)
-  void noSecondAfterTheFirstTwoHasMoreThanThreeTries(@ForAll long seed) {
+  void allowsAtMostThreeRetriesPerSecondAfterTheFirstTwoSeconds(@ForAll long seed) {
     Backoff backoff = backoff(seed);
     long[] tries = new long[40];
     for (int i = 1; i < tries.length; i++) {
@@ -28,7 +28,7 @@ class BackoffTest {
   }
 
   @Property(tries = 200)
-  void theFirstTryFollowsWithin20MillisecondsAndNoneAfterMoreThanHalfASecond(@ForAll long seed) {
+  void theFirstDelayIsAtMost20MillisecondsAndNoDelayExceedsHalfASecond(@ForAll long seed) {
     Backoff backoff = backoff(seed);
 
     assertThat(backoff.next().toNanos()).isBetween(1L, SECOND / 50);

@@ -31,7 +31,7 @@ class ElasticExecutorTest {
   }
 
   @Test
-  void tasksOfTheSameMomentShareAThreadForEachProcessor() throws Exception {
+  void aBurstOfTasksSharesABoundedNumberOfThreads() throws Exception {
     ElasticExecutor executor = new ElasticExecutor(threads, on(new FakeTime()));
     Set<Thread> used = ConcurrentHashMap.newKeySet();
     CountDownLatch begin = new CountDownLatch(1);
@@ -63,7 +63,7 @@ class ElasticExecutorTest {
   }
 
   @Test
-  void blockedTasksTakeNoWorkerFromLaterOnes() throws Exception {
+  void blockedTasksDoNotReduceTheWorkersAvailableToLaterTasks() throws Exception {
     FakeTime time = new FakeTime();
     ElasticExecutor executor = new ElasticExecutor(threads, on(time));
     CountDownLatch end = new CountDownLatch(1);

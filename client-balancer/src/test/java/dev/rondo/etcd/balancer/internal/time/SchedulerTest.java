@@ -38,7 +38,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aTimerWaitsForTheMemoryThatItsExecutorNeeds() {
+  void aTimerIsResubmittedIfItsExecutorThrowsOutOfMemoryError() {
     AtomicInteger offers = new AtomicInteger();
     Executor starved =
         task -> {
@@ -74,7 +74,7 @@ class SchedulerTest {
 
   @Test
   @ExtendWith(CapturedLog.class) // which restores System.err
-  void aPeriodicTimerGoesOnIfThereIsNoMemoryToLogItsFailure() {
+  void aPeriodicTimerContinuesIfThereIsNoMemoryToLogItsFailure() {
     System.setErr(
         new PrintStream(
             new OutputStream() {
@@ -99,7 +99,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aTimerEndsWithWhatItAwaits() {
+  void unlessDoneCancelsItsTimerWhenTheFutureCompletes() {
     var awaited = new CompletableFuture<String>();
     scheduler.unlessDone(awaited, SECOND.toNanos(), () -> done.add("timer"));
 
@@ -135,7 +135,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aTaskThatALoopRunsOnItsCallerAfterTheCloseKeepsTheInterrupt() {
+  void afterCloseATaskLoopRunsTasksOnTheCallerAndKeepsItsInterruptFlag() {
     TaskLoop loop = new TaskLoop(scheduler, () -> {});
     scheduler.close();
 
@@ -147,7 +147,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aPauseEndsOnceWhetherItsTimeOrTheCloseComesFirst() {
+  void afterOrAtCloseRunsATaskOnceAtTheEarlierOfItsDelayAndTheClose() {
     scheduler.afterOrAtClose(SECOND, () -> done.add("short"));
     scheduler.afterOrAtClose(SECOND.multipliedBy(2), () -> done.add("long"));
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SerialExecutorTest {
   @Test
-  void runsOneTaskAtATimeWhoeverBringsIt() throws InterruptedException {
+  void runsTasksFromSeveralThreadsOneAtATime() throws InterruptedException {
     var executor = Executors.newFixedThreadPool(4);
     var tasks = new SerialExecutor(executor);
     var count = new int[1]; // guarded only by the executor
@@ -42,7 +42,7 @@ class SerialExecutorTest {
   }
 
   @Test
-  void runsWhatAnExecutorDropped() {
+  void executeInlineFirstRunsTasksThatTheExecutorDropped() {
     var done = new ArrayList<String>();
     var tasks = new SerialExecutor(dropped -> {});
     tasks.execute(() -> done.add("dropped"));
@@ -53,7 +53,7 @@ class SerialExecutorTest {
   }
 
   @Test
-  void runsWhatAnExecutorRefuses() {
+  void runsTasksThatTheExecutorRejects() {
     var done = new ArrayList<String>();
     var tasks =
         new SerialExecutor(

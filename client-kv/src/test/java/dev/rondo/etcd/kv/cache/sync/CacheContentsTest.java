@@ -33,7 +33,7 @@ class CacheContentsTest {
   }
 
   @Test
-  void changesThatAreOlderDoNotTakeItBack() {
+  void ignoresChangesOlderThanItsRevision() {
     load(2);
     held.advance(Revision.of(10));
 
@@ -44,7 +44,7 @@ class CacheContentsTest {
   }
 
   @Test
-  void neitherDoProgressNorALoad() {
+  void ignoresProgressAndLoadsOlderThanItsRevision() {
     load(5);
 
     held.advance(Revision.of(3));
@@ -55,7 +55,7 @@ class CacheContentsTest {
   }
 
   @Test
-  void aProofHoldsForTheKeysThatWereAskedAboutAlone() {
+  void advancesTheRevisionOnlyIfTheVerifiedSnapshotIsStillCurrent() {
     HeldSnapshot before = load(2);
     held.apply(put("b", 3));
 
@@ -66,7 +66,7 @@ class CacheContentsTest {
   }
 
   @Test
-  void nothingComesAfterTheEnd() {
+  void ignoresUpdatesAfterClose() {
     load(2);
 
     held.close();

@@ -47,7 +47,7 @@ class CacheOverConnectionTest {
   }
 
   @Test
-  void goesOnWhenItsServerIsGone() {
+  void failsOverWhenItsServerStops() {
     given.store.put("a");
     KeyCache cache = cache();
 
@@ -60,7 +60,7 @@ class CacheOverConnectionTest {
   }
 
   @Test
-  void aListenerThatBlocksHoldsUpNobody() throws Exception {
+  void aBlockedListenerDelaysNeitherTheCacheNorOtherListeners() throws Exception {
     KeyCache cache = cache();
     List<Thread> threads = new CopyOnWriteArrayList<>();
     List<CacheBatch> slow = new CopyOnWriteArrayList<>();
@@ -89,7 +89,7 @@ class CacheOverConnectionTest {
   }
 
   @Test
-  void whoeverGoesOnFromAFutureMayBlock() {
+  void allowsBlockingCallsInFutureCallbacks() {
     KeyCache cache = given.kv.async().cache(KeyRange.all()).join();
     CompletableFuture<Long> blocked =
         cache
@@ -104,7 +104,7 @@ class CacheOverConnectionTest {
   }
 
   @Test
-  void endsAtOnceWithTheConnection() {
+  void endsImmediatelyWhenTheConnectionCloses() {
     given.store.put("a");
     KeyCache cache = cache();
     var ended = new CompletableFuture<CacheEnd>();
@@ -134,7 +134,7 @@ class CacheOverConnectionTest {
   }
 
   @Test
-  void saysWhyItCannotBeLoadedInTime() {
+  void reportsTheCauseOfALoadTimeout() {
     given.servers.forEach(server -> server.stop());
     KvClient hasty = given.kv.with(call -> call.timeout(ofMillis(300)));
 
@@ -144,11 +144,11 @@ class CacheOverConnectionTest {
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
     assertThat(failure).hasMessageContaining("the cache was not loaded and watched within 300 ms");
     assertThat(failure.getCause()).isInstanceOf(EtcdException.class);
-    assertThat(Arrays.toString(failure.getStackTrace())).contains("saysWhyItCannotBeLoadedInTime");
+    assertThat(Arrays.toString(failure.getStackTrace())).contains("reportsTheCauseOfALoadTimeout");
   }
 
   @Test
-  void interruptingWhoWaitsEndsTheWaitAlone() throws InterruptedException {
+  void interruptingAwaitRevisionLeavesTheCacheRunning() throws InterruptedException {
     KeyCache cache = cache();
     var failure = new AtomicReference<Throwable>();
     var thread =
@@ -174,7 +174,7 @@ class CacheOverConnectionTest {
   }
 
   @Test
-  void interruptingWhoMakesACacheClosesIt() throws InterruptedException {
+  void interruptingCacheCreationClosesTheCache() throws InterruptedException {
     given.gate = (call, create) -> false;
     var failure = new AtomicReference<Throwable>();
     var thread =

@@ -30,7 +30,7 @@ class CachePropertyTest {
       List.of(Code.UNAVAILABLE, Code.CANCELLED, Code.UNKNOWN, Code.NO_LEADER, Code.COMPACTED);
 
   @Property(tries = 100)
-  void isAlwaysWhatTheStoreWasAtItsRevision(@ForAll long seed) {
+  void alwaysMatchesTheStoreAtTheCachesRevision(@ForAll long seed) {
     new Course(new Random(seed)).run();
   }
 

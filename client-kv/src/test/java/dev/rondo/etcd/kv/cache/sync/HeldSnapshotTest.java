@@ -55,7 +55,7 @@ class HeldSnapshotTest {
   }
 
   @Property(tries = 10)
-  void holdsWhatATreeHoldsAfterRandomChanges(
+  void matchesATreeMapAfterRandomChanges(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 3_000) int size) {
     var random = new Random(seed);
     var tree = new TreeMap<Bytes, KeyValue>();
@@ -108,7 +108,8 @@ class HeldSnapshotTest {
   }
 
   @Property(tries = 50)
-  void isReadAsATreeIs(@ForAll long seed, @ForAll @IntRange(min = 0, max = 1_200) int size) {
+  void lookupsAndViewsMatchATreeMap(
+      @ForAll long seed, @ForAll @IntRange(min = 0, max = 1_200) int size) {
     var random = new Random(seed);
     NavigableMap<Bytes, KeyValue> tree = new TreeMap<>();
     IntStream.range(0, size).forEach(i -> tree.put(key(2 * i), kv(2 * i, 1)));
@@ -182,7 +183,7 @@ class HeldSnapshotTest {
   }
 
   @Test
-  void keysAreASetOfTheirOwn() {
+  void theKeySetSupportsNavigation() {
     var keys = map(1, 3, 5, 7).navigableKeySet();
 
     assertThat(keys.subSet(key(2), key(7))).containsExactly(key(3), key(5));
@@ -199,7 +200,7 @@ class HeldSnapshotTest {
   }
 
   @Test
-  void boundsOutsideOfAPartAreItsOwn() {
+  void aSubMapClampsOutOfRangeBounds() {
     var part = map(1, 3, 5, 7).subMap(key(3), key(7));
 
     assertThat(part.headMap(key(9))).isEqualTo(part);
@@ -208,7 +209,7 @@ class HeldSnapshotTest {
   }
 
   @Test
-  void refusesWhatIsNotThere() {
+  void throwsForMissingElementsAndReversedBounds() {
     var empty = map();
 
     assertThatThrownBy(empty::firstKey).isInstanceOf(NoSuchElementException.class);

@@ -86,7 +86,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void holdsWhatThereWasAndWhatComes() {
+  void loadsExistingKeysAndAppliesUpdates() {
     store.put("a", "b");
     KeyCache cache = heardCache();
     assertThat(keys(cache.snapshot())).containsExactly("a", "b");
@@ -107,7 +107,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void readsAndListensWithoutCalls() {
+  void readingAndAddingAListenerSendNoReadsToEtcd() {
     store.put("a");
     KeyCache cache = cache();
     int reads = server.reads.size();
@@ -134,7 +134,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void showsATransactionAsAWhole() {
+  void appliesATransactionAtomically() {
     KeyCache cache = heardCache();
     List<Integer> sizes = new ArrayList<>();
     heard.onBatch = batch -> sizes.add(cache.snapshot().map().size());
@@ -149,7 +149,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void aSnapshotStaysWhatItWas() {
+  void aSnapshotIsUnaffectedByLaterChanges() {
     store.put("a");
     KeyCache cache = cache();
     CacheSnapshot before = cache.snapshot();
@@ -166,7 +166,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void tellsListenersWhatWasBefore() {
+  void changesIncludeThePreviousKeyValue() {
     store.put("a");
     KeyCache cache = heardCache();
 
@@ -188,7 +188,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void listenersThatThrowAreToldAndHurtNobody() {
+  void aThrowingListenerReceivesItsErrorAndDoesNotAffectOthers() {
     KeyCache cache = cache();
     var broken = new ReceivedChanges();
     broken.onBatch =
@@ -208,7 +208,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void aListenerThatIsClosedHearsNoMore() {
+  void aClosedSubscriptionReceivesNoMoreCallbacks() {
     KeyCache cache = cache();
     CacheSubscription subscription = cache.onChange(heard);
     given.put("a");
@@ -224,7 +224,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void aListenerThatIsTooSlowHearsTheDifference() {
+  void aSlowListenerReceivesADiffInsteadOfEveryChange() {
     IntStream.range(0, 50).forEach(i -> store.put("key" + i));
     KeyCache cache = cache();
     cache.onChange(heard);
@@ -254,7 +254,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void goesOnWhereItWasAfterACut() {
+  void resumesFromItsRevisionAfterADisconnect() {
     KeyCache cache = heardCache();
     given.put("a");
 
@@ -274,7 +274,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void takesOverTheDifferenceWhenItMissedWhatIsCompacted() {
+  void reloadsAndDeliversADiffIfMissedChangesWereCompacted() {
     store.put("stays", "goes", "changes");
     KeyCache cache = heardCache();
     CacheSnapshot before = cache.snapshot();
@@ -303,7 +303,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void showsWhatItHasWhileItReadsAgain() {
+  void servesItsOldContentsWhileReloading() {
     store.put("a");
     KeyCache cache = cache();
 
@@ -326,7 +326,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void doesNotBelieveAServerThatIsBehind() {
+  void ignoresAReloadFromALaggingServer() {
     IntStream.range(0, 5).forEach(i -> store.put("key" + i));
     KeyCache cache = heardCache();
     cutOffWhile(
@@ -349,7 +349,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void goesBackWithTheStoreAndTellsTheDifference() {
+  void followsARestoreFromBackupAndUpdatesListeners() {
     store.put("old");
     store.put("both");
     KeyCache cache = heardCache();
@@ -372,7 +372,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void progressMakesItNewer() {
+  void aProgressNotificationAdvancesTheRevision() {
     store.put("a");
     KeyCache cache = cache();
     store.skip(10);
@@ -385,7 +385,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void hasAWriteWhenItsRevisionIsReached() {
+  void whenAtLeastCompletesOnceTheWriteIsInTheCache() {
     KeyCache cache = cache();
     store.put("a");
     var own = cache.whenAtLeast(Revision.of(store.revision()));
@@ -403,7 +403,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void asksTheServerOfTheWatchWhereNothingChanges() {
+  void whenAtLeastRequestsProgressIfTheRangeIsIdle() {
     store.put("a");
     KeyCache cache = cache();
     store.skip(5);
@@ -435,7 +435,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void provesThatNothingHasChangedWhereTheServerCannotSaySo() {
+  void verifiesAnIdleRangeByReadingIfProgressRequestsAreUnreliable() {
     server.version = "3.4.23";
     store.put("a");
     KeyCache cache = cache();
@@ -458,7 +458,8 @@ class KeyCacheTest {
 
   @ParameterizedTest
   @EnumSource
-  void aProofNeedsTheSameKeys(SnapshotDifference snapshotDifference) {
+  void aVerificationReadDoesNotAdvanceTheRevisionIfTheKeysDiffer(
+      SnapshotDifference snapshotDifference) {
     server.version = "3.4.23";
     store.put("a", "b");
     KeyCache cache = cache();
@@ -493,7 +494,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void whatComesLateAfterAProofIsPassedOver() {
+  void skipsLateEventsAlreadyCoveredByAVerificationRead() {
     server.version = "3.4.23";
     store.put("a");
     KeyCache cache = heardCache();
@@ -520,7 +521,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void waitsNoLongerThanACallMayTake() {
+  void whenAtLeastFailsAtTheCallTimeout() {
     KeyCache cache = cache();
 
     var reached = cache.whenAtLeast(Revision.of(99));
@@ -535,7 +536,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void whoCancelsWaitsNoLonger() {
+  void cancellingWhenAtLeastStopsItsReads() {
     KeyCache cache = cache();
     var reached = cache.whenAtLeast(Revision.of(99));
     given.advance(ofMillis(100));
@@ -575,7 +576,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void endsWhenTheRangeBecomesTooLargeAndHurtsNoOther() {
+  void endsWhenTheRangeExceedsMaxKeysWithoutAffectingOtherCaches() {
     store.put("a");
     KeyCache small = start(options -> options.maxKeys(2)).join();
     KeyCache large = cache();
@@ -624,7 +625,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void failsIfItIsNotWatchedInTime() {
+  void failsIfItsWatchIsNotCreatedInTime() {
     server.silent.addAll(List.of(FakeWatchServer.A, FakeWatchServer.B, FakeWatchServer.C));
 
     var cache = start(options -> {});
@@ -637,7 +638,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void failsAtOnceIfItMayNotRead() {
+  void failsImmediatelyWithoutReadPermission() {
     server.readFailures.add(failure(Code.PERMISSION_DENIED));
 
     var cache = start(options -> {});
@@ -646,7 +647,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void endsIfItMayReadNoMore() {
+  void endsIfAReloadIsDeniedPermission() {
     KeyCache cache = heardCache();
     cutOffWhile(
         () -> {
@@ -667,7 +668,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void readsSmallerPagesWhereTheyAreTooLarge() {
+  void reducesThePageSizeIfAResponseIsTooLarge() {
     IntStream.range(0, 200).forEach(i -> store.put("key" + i));
     server.readFailures.addAll(
         List.of(failure(Code.RESPONSE_TOO_LARGE), failure(Code.RESPONSE_TOO_LARGE)));
@@ -717,7 +718,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void endsWithTheConnection() throws Exception {
+  void endsWhenTheConnectionCloses() throws Exception {
     KeyCache cache = heardCache();
     server.readFailures.add(failure(Code.UNAVAILABLE));
     var coming = given.kv.cache(KeyRange.all());
@@ -733,7 +734,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void tellsNothingOfItsKeys() {
+  void toStringOmitsKeys() {
     store.put("secret");
     KeyCache cache = cache();
 
@@ -750,7 +751,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void knowsWhatItIsOf() {
+  void exposesItsRangeAndReturnsEmptyForAMissingKey() {
     KeyCache cache = cache();
 
     assertThat(cache.range()).isEqualTo(KeyRange.all());
@@ -758,7 +759,7 @@ class KeyCacheTest {
   }
 
   @Test
-  void noRevisionIsReachedBetweenARestoreAndTheNextLoad() {
+  void whenAtLeastWaitsForTheReloadAfterARestore() {
     store.put("a");
     KeyCache cache = cache();
     RestoreDetector history = server.history();

@@ -90,7 +90,7 @@ class AbandonedFutureTest {
   }
 
   @Test
-  void stopsAskingForARevision() {
+  void stopsTheReadsOfWhenAtLeast() {
     var cache = given.kv.cache(KeyRange.all());
     given.run();
     var reached = cache.join().whenAtLeast(Revision.of(99));

@@ -48,7 +48,7 @@ class CatchingUpTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4.36", "3.5.18", "3.6.0", "4.0.0"})
-  void trustsAFixedVersionWithoutARead(String version) {
+  void skipsTheCompactionCheckOnFixedEtcdVersions(String version) {
     server.version = version;
     given.store.compact(30);
 
@@ -60,7 +60,7 @@ class CatchingUpTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4.35", "3.5.17", "unknown"})
-  void doesNotTrustOtherVersions(String version) {
+  void checksForCompactionOnOlderOrUnknownEtcdVersions(String version) {
     server.version = version;
 
     assertThatTheCompactedRevisionIsNotTrusted();
@@ -107,7 +107,7 @@ class CatchingUpTest {
 
   @ParameterizedTest
   @CsvSource({"1000, true", "1100, false"})
-  void otherWatchesGoOnUnlessTooMuchIsHeldBack(int puts, boolean goOn) {
+  void otherWatchesContinueUnlessTheCheckHoldsBackTooManyEvents(int puts, boolean goOn) {
     var other = new WatchFixture.RecordingWatchListener();
     given.watch(other, options -> {});
     server.readsAnswered = new CompletableFuture<>();
@@ -141,7 +141,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void aWatchWithoutEventsIsCheckedAfterThePause() {
+  void aWatchWithoutEventsIsCheckedAfterTheRateLimitDelay() {
     Watch first = watchDeletesFrom(30);
     given.store.compact(30);
     Watch second = watchDeletesFrom(30);
@@ -153,7 +153,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void eventsDoNotWaitForTheEndOfThePause() {
+  void aWatchWithEventsIsCheckedWithoutTheRateLimitDelay() {
     watchDeletesFrom(30);
 
     watchFrom(30);
@@ -163,7 +163,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void otherWatchesGoOnDuringTheCheck() {
+  void otherWatchesContinueDuringTheCompactionCheck() {
     var other = new WatchFixture.RecordingWatchListener();
     given.watch(other);
     server.readsAnswered = new CompletableFuture<>();
@@ -181,7 +181,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void startsAgainIfTheCheckFails() {
+  void retriesIfTheCompactionCheckFails() {
     server.readFailures.add(FakeWatchServer.failure(Code.UNAVAILABLE));
     watchFrom(20);
     assertThat(heard.events).isEmpty();

@@ -49,7 +49,7 @@ class NamespaceWatchTest {
   }
 
   @Test
-  void tellOfTheirOwnKeysByName() {
+  void deliversOnlyNamespaceKeysWithoutThePrefix() {
     var a = watch("a/", WatchOptions::prevKv);
     var b = watch("b/", options -> {});
 
@@ -64,7 +64,7 @@ class NamespaceWatchTest {
   }
 
   @Test
-  void shareTheStreamOfTheConnection() {
+  void namespacesShareOneWatchStream() {
     watch("a/", options -> {});
     AsyncKvClient nested = given.kv.namespace("a/").namespace("b/");
     var unused = nested.watch(KeyRange.key("k"), options -> {}, batch -> {});
@@ -80,7 +80,7 @@ class NamespaceWatchTest {
   }
 
   @Test
-  void readTheirOwnKeysWhenTheirHistoryIsGone() {
+  void resyncsOnlyNamespaceKeysAfterACompaction() {
     for (String key : List.of("a/1", "b/1", "a/2", "c", "a/3")) {
       given.store.put(key);
     }
@@ -101,7 +101,7 @@ class NamespaceWatchTest {
   }
 
   @Test
-  void findOutAboutTheirOwnRangeWhenTheyAreDenied() {
+  void verifiesAPermissionDenialByReadingThePrefixedKey() {
     var isFirst = new boolean[] {true};
     server.refusal =
         create -> {
@@ -119,7 +119,7 @@ class NamespaceWatchTest {
   }
 
   @Test
-  void goOnElsewhereWhenAServerTellsOfAKeyOutside() {
+  void failsOverIfAServerSendsAKeyOutsideTheNamespace() {
     var recordingWatchListener = watch("a/", options -> {});
     var liar = server.stream();
     given.store.put("b/1");

@@ -25,7 +25,7 @@ class ProgressRequestTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aWatchMovesWithTheRevisionOfItsMember(boolean isVersionRestricted) {
+  void aPlannedMoveResumesFromTheMembersCurrentRevision(boolean isVersionRestricted) {
     server.tellsAdministratorsOnly = isVersionRestricted;
     quietWatch();
 
@@ -38,7 +38,7 @@ class ProgressRequestTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4.24", "3.5.7", ""})
-  void aMemberWhoseProgressMayOvertakeChangesIsLeftAtOnce(String version) {
+  void aPlannedMoveSkipsTheProgressRequestIfProgressMayOvertakeEvents(String version) {
     server.version = version;
     quietWatch();
     FakeWatchStream first = server.stream();
@@ -51,7 +51,7 @@ class ProgressRequestTest {
   }
 
   @Test
-  void aResumedWatchAsksOnceAndAdvancesWithoutFurtherWrites() {
+  void aResumedWatchRequestsProgressOnceAndAdvancesWithoutFurtherWrites() {
     Watch watch = quietWatch();
 
     server.stream().end(null);
@@ -62,7 +62,7 @@ class ProgressRequestTest {
   }
 
   @Test
-  void aWatchThatStaysDoesNotAskEarly() {
+  void anUninterruptedWatchDoesNotRequestProgressEarly() {
     quietWatch();
 
     fixture.advance(ofSeconds(50));

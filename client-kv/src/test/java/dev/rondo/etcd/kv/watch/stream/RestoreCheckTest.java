@@ -31,7 +31,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void aWatchEndsWithTheRevisionThatTheStoreWentBackTo() {
+  void aWatchEndsWithStoreReplacedAndTheRestoredRevision() {
     given.watch(recordingWatchListener);
     given.put("a");
     given.put("b");
@@ -45,7 +45,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void aWatchThatResyncsTellsWhatIsThereAndGoesOn() {
+  void aResyncingWatchDeliversTheRestoredContentsAndContinues() {
     Watch watch = given.watch(recordingWatchListener, WatchOptions::resyncWhenCompacted);
     given.put("a");
     given.put("b");
@@ -64,7 +64,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void allWatchesAreToldThoughOneAlonePutsTheQuestion() {
+  void oneReadDetectsTheRestoreForAllWatches() {
     var others = new WatchFixture.RecordingWatchListener();
     given.watch(recordingWatchListener);
     given.watch(others);
@@ -79,7 +79,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void aQuestionThatFailsIsPutAgain() {
+  void aFailedCheckIsRetried() {
     given.watch(recordingWatchListener);
     given.put("a");
     server.readFailures.add(failure(Code.UNAVAILABLE));
@@ -92,7 +92,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void aWatchThatMayNotReadLeavesTheQuestionToAnother() {
+  void aDeniedCheckIsRetriedWithTheKeyOfAnotherWatch() {
     CompletableFuture<?> unused = given.kv.watch(KeyRange.key("a"), recordingWatchListener);
     unused = given.kv.watch(KeyRange.key("b"), recordingWatchListener);
     given.run();
@@ -111,7 +111,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void aWatchThatWaitsForTheFutureAsksNothing() {
+  void aWatchWithAFutureStartRevisionTriggersNoCheck() {
     given.watch(recordingWatchListener, options -> options.startRevision(Revision.of(100)));
     server.stream().end(failure(Code.UNAVAILABLE));
     given.advance(ofMillis(20));
@@ -121,7 +121,7 @@ class RestoreCheckTest {
   }
 
   @Test
-  void thePausesBetweenFailedReadsGrow() {
+  void backsOffAfterFailedReads() {
     given.watch(recordingWatchListener);
     given.put("a");
     server.reads.clear();

@@ -48,7 +48,7 @@ class ResyncTest {
   }
 
   @Test
-  void tellsAllThatThereIsAndGoesOn() {
+  void deliversTheCurrentContentsAndThenLaterChanges() {
     Watch watch = start(100).join();
 
     assertThat(keys()).containsExactly("key0", "key1", "key2", "key3", "key4");
@@ -62,7 +62,7 @@ class ResyncTest {
   }
 
   @Test
-  void beginsWithTheContentsWhereAsked() {
+  void currentFirstDeliversTheContentsBeforeChanges() {
     given.store.put("a", "b");
 
     Watch watch = given.watch(recordingWatchListener, WatchOptions::currentFirst);
@@ -74,7 +74,7 @@ class ResyncTest {
   }
 
   @Test
-  void isNotCreatedWhereItMayNotReadTheContents() {
+  void currentFirstFailsCreationWithoutReadPermission() {
     server.readFailures.add(failure(Code.PERMISSION_DENIED));
 
     var watch = given.start(recordingWatchListener, WatchOptions::currentFirst);
@@ -83,7 +83,7 @@ class ResyncTest {
   }
 
   @Test
-  void tellsItInPartsThatTheBufferTakesAllAtOneRevision() {
+  void deliversBufferSizedPagesAtOneRevision() {
     for (int i = 0; i < 5; i++) {
       given.store.put("key" + i);
     }
@@ -105,7 +105,7 @@ class ResyncTest {
   }
 
   @Test
-  void waitsForRoomBetweenTheParts() {
+  void waitsForBufferSpaceBeforeReadingTheNextPage() {
     for (int i = 0; i < 6; i++) {
       given.store.put("key" + i);
     }
@@ -124,7 +124,7 @@ class ResyncTest {
   }
 
   @Test
-  void beginsAnewWhenThatRevisionIsCompactedMeanwhile() {
+  void restartsIfItsRevisionIsCompactedBetweenPages() {
     for (int i = 0; i < 5; i++) {
       given.store.put("key" + i);
     }
@@ -158,7 +158,7 @@ class ResyncTest {
   }
 
   @Test
-  void tellsThatThereIsNothing() {
+  void deliversAnEmptyPageForAnEmptyRange() {
     given.store.put("a");
     given.store.delete("a");
     given.store.compact(3);
@@ -173,7 +173,7 @@ class ResyncTest {
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "NO_LEADER", "UNKNOWN", "COMPACTED"})
-  void triesAgainWhenItCannotRead(Code code) {
+  void retriesFailedReads(Code code) {
     server.readFailures.add(failure(code));
     server.readFailures.add(failure(code));
 
@@ -185,7 +185,7 @@ class ResyncTest {
   }
 
   @Test
-  void readsSmallerPartsWhereTheyAreTooLarge() {
+  void reducesThePageSizeIfAResponseIsTooLarge() {
     server.readFailures.add(failure(Code.RESPONSE_TOO_LARGE));
     server.readFailures.add(failure(Code.RESPONSE_TOO_LARGE));
 
@@ -197,7 +197,7 @@ class ResyncTest {
   }
 
   @Test
-  void endsWhereOneKeyIsTooLarge() {
+  void endsTheWatchIfASingleKeyIsTooLarge() {
     server.readFailures.add(failure(Code.RESPONSE_TOO_LARGE));
     server.readFailures.add(failure(Code.RESPONSE_TOO_LARGE));
 
@@ -210,7 +210,7 @@ class ResyncTest {
   }
 
   @Test
-  void endsWhenItMayNotRead() {
+  void endsTheWatchWithoutReadPermission() {
     server.readFailures.add(failure(Code.PERMISSION_DENIED));
 
     var watch = start(100).join();
@@ -224,7 +224,7 @@ class ResyncTest {
   }
 
   @Test
-  void outlastsAPasswordThatIsRefusedForAWhile() {
+  void survivesATemporaryAuthenticationFailure() {
     server.readFailures.add(failure(Code.AUTH_FAILED));
     Watch watch = start(100).join();
 
@@ -235,7 +235,7 @@ class ResyncTest {
   }
 
   @Test
-  void waitsWithoutALimitForATokenFromElsewhere() {
+  void keepsRetryingARejectedTokenIfTokenRenewalsAreUnlimited() {
     server.maxTokenRenewals = TokenRefusal.UNLIMITED_RENEWALS;
     server.readFailures.add(failure(Code.INVALID_AUTH_TOKEN));
     Watch watch = start(100).join();
@@ -250,7 +250,7 @@ class ResyncTest {
   }
 
   @Test
-  void closesBetweenTwoTries() {
+  void closingDuringTheBackoffStopsRetries() {
     server.readFailures.add(failure(Code.UNAVAILABLE));
     Watch watch = start(100).join();
     assertThat(watch.state()).isEqualTo(WatchState.RESYNCING);

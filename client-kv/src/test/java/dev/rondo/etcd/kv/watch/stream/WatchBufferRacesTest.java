@@ -43,7 +43,7 @@ public class WatchBufferRacesTest {
   }
 
   @Test
-  void anEventEitherFitsOrRoomIsAnnouncedLater() {
+  void anEventEitherFitsOrFreeSpaceIsSignalledLater() {
     Races.explore(getClass(), 200, "offerSecond", "consume");
   }
 

@@ -45,7 +45,7 @@ class WatchBufferTest {
   }
 
   @Test
-  void holdsNoMoreEventsThanItsBufferTakesAndLosesNone() {
+  void aFullBufferPausesTheWatchWithoutLosingEvents() {
     var watch = slow(options -> options.bufferEvents(10));
     for (int i = 0; i < 100; i++) {
       putUnheard("a" + i, "b" + i, "c" + i);
@@ -64,7 +64,7 @@ class WatchBufferTest {
   }
 
   @Test
-  void holdsNoMoreThanItsBufferTakes() {
+  void respectsTheEventLimit() {
     var watch = slow(options -> options.bufferEvents(10));
 
     for (int i = 0; i < 100; i++) {
@@ -75,7 +75,7 @@ class WatchBufferTest {
   }
 
   @Test
-  void countsBytes() {
+  void respectsTheByteLimit() {
     var watch = slow(options -> options.bufferBytes(100));
 
     for (int i = 0; i < 100; i++) {
@@ -99,7 +99,7 @@ class WatchBufferTest {
   }
 
   @Test
-  void takesMoreOnceHalfIsFree() {
+  void resumesTheWatchOnceHalfTheBufferIsFree() {
     var watch = slow(options -> options.bufferEvents(4));
     for (int i = 0; i < 8; i++) {
       putUnheard("key" + i);
@@ -135,7 +135,7 @@ class WatchBufferTest {
   }
 
   @Test
-  void keepsNoPileOfNotices() {
+  void doesNotAccumulateProgressAndReconnectEvents() {
     var watch = slow(WatchOptions::progressNotify);
     for (int i = 0; i < 100; i++) {
       server.open().forEach(FakeWatchServer.FakeWatchStream::progress);
@@ -154,7 +154,7 @@ class WatchBufferTest {
   }
 
   @Test
-  void isCaughtByACompactionWhileItIsBehindAndTellsWhatItHad() {
+  void aCompactionWhileBehindEndsTheWatchAfterItsBufferedEvents() {
     slow(options -> options.bufferEvents(2));
     for (int i = 0; i < 10; i++) {
       putUnheard("key" + i);

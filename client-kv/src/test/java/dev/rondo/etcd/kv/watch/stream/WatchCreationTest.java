@@ -62,7 +62,7 @@ class WatchCreationTest {
   }
 
   @Test
-  void oneIsRequestedAtATimeWhereTheServerChoosesTheIds() {
+  void createsWatchesOneAtATimeIfTheServerChoosesTheIds() {
     server.silent.add(A);
     start(3);
 
@@ -83,7 +83,7 @@ class WatchCreationTest {
   }
 
   @Test
-  void aWatchThatLeftBeforeItWasCreatedIsCancelledByTheIdThatItGot() {
+  void aWatchAbandonedDuringCreationIsCancelledByItsServerAssignedId() {
     server.silent.add(A);
     start(2);
 
@@ -121,7 +121,7 @@ class WatchCreationTest {
   }
 
   @Test
-  void refusalsForDifferentReasonsAreTriedAgainOneAtATime() {
+  void creationsRejectedForDifferentReasonsAreRetriedOneAtATime() {
     start(1);
     server.silent.add(A);
     start(3);
@@ -156,7 +156,7 @@ class WatchCreationTest {
   }
 
   @Test
-  void watchesThatHearSomethingStayWhenACreationHangs() {
+  void watchesReceivingEventsStayOnTheirStreamWhenACreationHangs() {
     start(1);
     server.hangs = request -> server.fakeWatchStreams.size() == 1;
 
@@ -173,7 +173,7 @@ class WatchCreationTest {
 
   /** Their stream may be stuck, but it cannot be for the same watch each time. */
   @Test
-  void quietWatchesMoveOnceWhenACreationHangs() {
+  void idleWatchesFailOverOnlyOnceWhenACreationHangs() {
     start(2);
     server.hangs = request -> request.getStartRevision() == 99;
 
@@ -196,7 +196,7 @@ class WatchCreationTest {
   }
 
   @Test
-  void aCreationThatHangsDoesNotMakeOthersMorePatient() {
+  void aHangingCreationDoesNotExtendTheTimeoutOfOtherCreations() {
     server.settings(server.settings().with(call -> call.timeout(ofMinutes(10))));
     server.hangs = request -> request.getStartRevision() == 99;
     var hanging =

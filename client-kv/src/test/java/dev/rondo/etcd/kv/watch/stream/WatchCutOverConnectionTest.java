@@ -64,7 +64,7 @@ class WatchCutOverConnectionTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> losesDoublesAndSplitsNothing() {
+  Stream<DynamicTest> aBrokenConnectionNeverLosesDuplicatesOrSplitsARevision() {
     cells =
         Arrays.stream(Break.values())
             .flatMap(

@@ -55,7 +55,8 @@ class WatchCutTest {
 
   @ParameterizedTest
   @MethodSource("cells")
-  void losesDoublesAndSplitsNothing(CutPlace place, Start start, Optional<Code> end) {
+  void aBrokenStreamNeverLosesDuplicatesOrSplitsARevision(
+      CutPlace place, Start start, Optional<Code> end) {
     given.store.put("a");
     given.store.put("b", "c", "d");
     given.store.delete("a", "b");

@@ -41,7 +41,7 @@ class WatchManagerTest {
       new WatchFixture.RecordingWatchListener();
 
   @Test
-  void tellsChangesFromNowOn() {
+  void deliversOnlyChangesAfterCreationByDefault() {
     given.put("before");
     Watch watch = given.watch(recordingWatchListener);
 
@@ -58,7 +58,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void asksForWhatTheOptionsSay() {
+  void sendsTheOptionsInTheCreateRequest() {
     given.watch(
         recordingWatchListener,
         options -> options.prevKv().noDeletes().startRevision(Revision.of(7)));
@@ -73,7 +73,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void refusesOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> WatchOptions.of(options -> options.bufferEvents(0)))
         .withMessage("bufferEvents must be at least 1, was 0");
@@ -86,7 +86,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void startsAtARevisionToCome() {
+  void startsAtAFutureRevision() {
     given.watch(
         recordingWatchListener, options -> options.startRevision(Revision.of(5)).progressNotify());
     given.put("2");
@@ -117,7 +117,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void matchesAnswersOfAServerThatChoosesIdsItself() {
+  void matchesResponsesToWatchesIfTheServerChoosesTheIds() {
     server.choosesIds = true;
     List<WatchFixture.RecordingWatchListener> all = new ArrayList<>();
     for (int start = 2; start < 6; start++) {
@@ -140,7 +140,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void goesOnElsewhereAndSaysSo() {
+  void failsOverAndDeliversAReconnectedEvent() {
     Watch watch = given.watch(recordingWatchListener);
     given.put("a");
 
@@ -162,7 +162,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void startsFromWhereItWasCreatedThoughNothingCameBeforeTheCut() {
+  void resumesFromItsCreationRevisionIfTheStreamEndsBeforeAnyEvent() {
     given.put("before");
     given.watch(recordingWatchListener);
 
@@ -197,7 +197,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void waitsLongerTheMoreStreamsEndAndAnewAfterAWhile() {
+  void backsOffAfterStreamFailuresAndResetsTheBackoffLater() {
     given.watch(recordingWatchListener);
 
     var waits = new ArrayList<Long>();
@@ -221,7 +221,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void aWatchThatIsRefusedAgainAndAgainDelaysNoOther() {
+  void aRepeatedlyRejectedWatchDoesNotDelayOtherWatches() {
     given.watch(recordingWatchListener);
     server.refusal = request -> request.getStartRevision() == 99 ? "whatever" : "";
     var refused =
@@ -235,7 +235,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void goesRoundUntilAMemberIsUp() {
+  void triesEachMemberUntilOneIsUp() {
     server.down.addAll(List.of(A, B));
 
     var unused = given.start(recordingWatchListener, options -> {});
@@ -247,7 +247,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void leavesAMemberThatCreatesNothing() {
+  void failsOverIfAMemberDoesNotAnswerTheCreateRequest() {
     server.silent.add(A);
 
     var watch = given.start(recordingWatchListener, options -> {});
@@ -262,7 +262,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void staysWhereItIsAsLongAsNoEndpointIsConnected() {
+  void opensNoNewStreamWhileNoEndpointIsConnected() {
     server.silent.add(A);
     server.isConnected = false;
 
@@ -303,7 +303,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void closesWhileItIsBeingCreatedBesideOthers() {
+  void cancellingDuringCreationKeepsOtherWatchesOnTheStream() {
     given.watch(new WatchFixture.RecordingWatchListener());
     var hold = new ArrayList<WatchResponse>();
     server.beforeSending = (fakeWatchStream, message) -> hold.add(message);
@@ -367,7 +367,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void tenThousandWatchesOpenedAndClosedLeaveNothing() {
+  void openingAndClosingTenThousandWatchesLeaksNoStreamsOrTimers() {
     var watches = new ArrayList<Watch>();
     for (int i = 0; i < 10_000; i++) {
       var unused = given.kv.watch(KeyRange.all(), batch -> {}).thenAccept(watches::add);
@@ -388,7 +388,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void endsWithTheConnection() {
+  void endsWhenTheConnectionCloses() {
     Watch watch = given.watch(recordingWatchListener);
     var waiting = given.kv.watch(KeyRange.all(), recordingWatchListener);
 
@@ -404,7 +404,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void tellsAFailingListenerAndGoesOn() {
+  void aThrowingListenerReceivesItsErrorAndLaterEvents() {
     given.watch(recordingWatchListener);
     var others = new WatchFixture.RecordingWatchListener();
     given.watch(others);
@@ -440,7 +440,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void tellsWhatCameBeforeACompactionThatOvertookIt() {
+  void deliversEarlierEventsAndEndsIfCompactedWhileDisconnected() {
     given.watch(recordingWatchListener);
     given.put("a");
     server.stream().end(failure(Code.UNAVAILABLE));
@@ -455,7 +455,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void keepsTheRevisionOfAQuietWatchYoung() {
+  void advancesAnIdleWatchWithPeriodicProgressRequests() {
     Watch watch = given.watch(recordingWatchListener, WatchOptions::noPuts);
     for (int i = 0; i < 5; i++) {
       given.put("key" + i);
@@ -477,7 +477,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void theProgressThatItAsksForReachesAllWatchesOfAStream() {
+  void oneProgressRequestAdvancesAllWatchesOnAStream() {
     var watches = new ArrayList<Watch>();
     for (int i = 0; i < 20; i++) {
       watches.add(given.watch(new WatchFixture.RecordingWatchListener(), WatchOptions::noPuts));
@@ -493,7 +493,7 @@ class WatchManagerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4.24", "3.5.7", "3.5.0-rc.1", "unknown", ""})
-  void asksNoServerForProgressThatMayTellTooMuch(String version) {
+  void doesNotRequestProgressFromVersionsWhereItMayOvertakeEvents(String version) {
     server.version = version;
     Watch watch = given.watch(recordingWatchListener, WatchOptions::noPuts);
     given.put("a");
@@ -511,12 +511,12 @@ class WatchManagerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4.25", "3.5.8", "3.5.16", "3.6.0-alpha.0", "3.10.0", "4.0.0"})
-  void asksServersForProgressThatKeepTheOrder(String version) {
+  void recognizesVersionsThatSendProgressInOrder(String version) {
     assertThat(MemberFixes.WatchFixes.of(version).isProgressOrdered()).isTrue();
   }
 
   @Test
-  void asksServersForProgressThatTellAdministratorsAloneWhichVersionTheyAre() {
+  void requestsProgressIfOnlyAdministratorsMayReadTheServerVersion() {
     server.tellsAdministratorsOnly = true;
     Watch watch = given.watch(recordingWatchListener, WatchOptions::noPuts);
     given.put("a");
@@ -528,7 +528,7 @@ class WatchManagerTest {
 
   /** The answer was under way when the watch was created, and says nothing about it. */
   @Test
-  void takesNoProgressThatMayHaveBeenMeantForEarlierWatches() {
+  void ignoresProgressThatMayHaveBeenMeantForEarlierWatches() {
     given.watch(new WatchFixture.RecordingWatchListener());
     given.advance(ofMinutes(1)); // so that it asks, and believes
     given.put("a");
@@ -552,7 +552,7 @@ class WatchManagerTest {
 
   @ParameterizedTest
   @CsvSource({"3.5.16, 1", "3.5.7, 0"})
-  void asksForProgressAtOnceWhereTheAnswerIsToBeBelieved(String version, int answers) {
+  void requestProgressDeliversProgressOnlyOnReliableVersions(String version, int answers) {
     server.version = version;
     Watch watch = given.watch(recordingWatchListener, WatchOptions::progressNotify);
 
@@ -565,7 +565,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void progressThatWasAskedForTakesAQuietWatchOn() {
+  void requestProgressAdvancesAnIdleWatch() {
     Watch watch = given.watch(recordingWatchListener, WatchOptions::noPuts);
     given.put("a");
 
@@ -577,7 +577,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void tellsProgressToThoseWhoAsked() {
+  void deliversProgressEventsWithProgressNotify() {
     given.watch(recordingWatchListener, options -> options.progressNotify().noPuts());
     given.put("a");
 
@@ -615,7 +615,7 @@ class WatchManagerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
-  void leavesAServerThatContradictsItself(int index) {
+  void replacesTheStreamAfterAnInconsistentResponse(int index) {
     Watch watch = given.watch(recordingWatchListener);
     given.put("a"); // revision 2
     var mad = server.stream();
@@ -632,7 +632,7 @@ class WatchManagerTest {
 
   @ParameterizedTest
   @MethodSource("wrongEvents")
-  void leavesAStreamAloneWhenItsEventsAreWrong(List<Event> events) {
+  void onlyTheWatchThatReceivesInvalidEventsFailsOver(List<Event> events) {
     Watch watch = given.watch(recordingWatchListener);
     var neighbour = new WatchFixture.RecordingWatchListener();
     given.watch(neighbour);
@@ -653,7 +653,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void toleratesWhatWasOnItsWayToAWatchThatLeft() {
+  void ignoresInFlightEventsForAClosedWatch() {
     Watch watch = given.watch(new WatchFixture.RecordingWatchListener());
     given.watch(recordingWatchListener);
 
@@ -666,7 +666,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void logsInAnewWhenATokenIsRefusedAndDisturbsNobody() {
+  void reauthenticatesAfterARejectedTokenWithoutDisturbingOtherWatches() {
     given.watch(recordingWatchListener);
     server.refusal =
         request ->
@@ -697,7 +697,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void endsAloneWhenItIsDenied() {
+  void aPermissionDenialFailsOnlyTheDeniedWatch() {
     given.watch(recordingWatchListener);
     server.refusal =
         request -> "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
@@ -714,7 +714,7 @@ class WatchManagerTest {
 
   /** Etcd 3.4 says "permission denied" to an expired token. */
   @Test
-  void findsOutThatADenialWasForAnOldToken() {
+  void resumesIfAPermissionDenialWasCausedByAnExpiredToken() {
     Watch watch = given.watch(recordingWatchListener);
     given.put("a");
     server.stream().end(failure(Code.UNAVAILABLE));
@@ -732,7 +732,7 @@ class WatchManagerTest {
 
   @ParameterizedTest
   @CsvSource({"mvcc: watcher range is empty,true", "etcdserver: no leader,false", "whatever,false"})
-  void endsOnlyForWhatWillNotPass(String reason, boolean ends) {
+  void failsCreationOnlyOnPermanentErrors(String reason, boolean ends) {
     server.refusal = request -> server.fakeWatchStreams.size() < 3 ? reason : "";
 
     var watch = given.start(recordingWatchListener, options -> {});
@@ -746,7 +746,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void endsAWatchThatCouldNeverLogIn() {
+  void failsCreationIfAuthenticationFails() {
     server.beforeSending =
         (fakeWatchStream, message) -> fakeWatchStream.end(failure(Code.AUTH_FAILED));
 
@@ -756,7 +756,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void takesFourMessagesAtATime() {
+  void flowControlAllowsFourUnprocessedMessages() {
     var sent = new ArrayList<WatchResponse>();
     given.watch(recordingWatchListener, options -> options.startRevision(Revision.of(2)));
     server.historyBatch = 1;
@@ -773,7 +773,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void tellsWholeRevisionsBeforeTheLastFragmentCame() {
+  void deliversCompleteRevisionsBeforeTheLastFragmentArrives() {
     server.fragment = 2;
     given.store.put("a");
     given.store.put("b");

@@ -68,7 +68,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void aLambdaAloneIsTheListener() {
+  void acceptsALambdaAsTheListenerWithoutOptions() {
     List<WatchBatch> batches = new CopyOnWriteArrayList<>();
     given.kv.watch(KeyRange.all(), batches::add);
     given.kv.async().watch(KeyRange.all(), batches::add).join();
@@ -87,7 +87,7 @@ class WatchOverConnectionTest {
   @ParameterizedTest
   @MethodSource("ends")
   @Execution(ExecutionMode.CONCURRENT)
-  void goesOnHoweverTheStreamEnds(Status.Code code, String text) {
+  void resumesHoweverTheStreamEnds(Status.Code code, String text) {
     given.gate =
         (call, create) -> {
           boolean isFirst = given.calls().size() == 1;
@@ -136,7 +136,7 @@ class WatchOverConnectionTest {
   @ParameterizedTest
   @EnumSource
   @Execution(ExecutionMode.CONCURRENT)
-  void goesOnWhateverBecomesOfTheConnection(Break breaking) {
+  void resumesHoweverTheConnectionBreaks(Break breaking) {
     Watch watch = watch(options -> {});
     given.put("a");
     awaitChanges(1);
@@ -154,7 +154,7 @@ class WatchOverConnectionTest {
 
   /** etcd registers a watch before it reads the revision for the response to its creation. */
   @Test
-  void aChangeWhileAWatchIsCreatedDisturbsNoOther() {
+  void aChangeDuringWatchCreationDoesNotDisturbOtherWatches() {
     List<WatchEvent> neighbour = new CopyOnWriteArrayList<>();
     given.kv.watch(KeyRange.all(), batch -> neighbour.addAll(batch.events()));
     given.whenRegistered =
@@ -214,7 +214,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void callsInsideAListenerAreAnswered() {
+  void aListenerCanMakeBlockingCalls() {
     given.servers.forEach(
         server ->
             server.on(
@@ -231,7 +231,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void hearsOneBatchAtATime() {
+  void callsTheListenerWithOneBatchAtATime() {
     var isBusy = new AtomicBoolean();
     var overlaps = new CopyOnWriteArrayList<Revision>();
     var unused =
@@ -256,7 +256,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void failsToCreateInTime() {
+  void failsIfTheWatchIsNotCreatedInTime() {
     given.gate = (call, create) -> false;
 
     KvClient hasty = given.kv.with(call -> call.timeout(ofMillis(100)));
@@ -288,7 +288,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void endsWithTheConnection() {
+  void endsWhenTheConnectionCloses() {
     var end = new CompletableFuture<WatchEnd>();
     Watch watch =
         given.kv.watch(
@@ -313,7 +313,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void isIteratedOver() {
+  void theIteratorReturnsBatchesAndTracksTheConsumedRevision() {
     try (var changes = given.kv.watchIterator(KeyRange.all())) {
       given.put("a", "b");
       assertThat(changes.hasNext()).isTrue();
@@ -337,7 +337,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void iterationEndsWithTheClose() throws InterruptedException {
+  void closingTheIteratorUnblocksHasNext() throws InterruptedException {
     var changes = given.kv.watchIterator(KeyRange.all());
     var result = new AtomicReference<Boolean>();
     var waiting = new Thread(() -> result.set(changes.hasNext()));
@@ -367,7 +367,7 @@ class WatchOverConnectionTest {
   }
 
   @Test
-  void iterationSaysWhyItEnded() {
+  void theIteratorThrowsTheEndReasonAfterTheLastBatch() {
     var changes = given.kv.watchIterator(KeyRange.all());
     given.put("a");
     assertThat(changes.hasNext()).isTrue();

@@ -65,7 +65,7 @@ class WatchPropertyTest {
   }
 
   @Property(tries = 40)
-  void tellsEachChangeOnce(
+  void deliversEachChangeExactlyOnce(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 12) int bufferEvents,
       @ForAll @IntRange(min = 0, max = 10) int start,
@@ -122,7 +122,7 @@ class WatchPropertyTest {
   }
 
   @Property(tries = 40)
-  void makesAFaithfulCopyThoughTheHistoryIsCompacted(
+  void aCopyBuiltFromEventsMatchesTheStoreDespiteCompactions(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 12) int bufferEvents) {
     var random = new Random(seed);
     server.version = random.nextBoolean() ? "3.5.16" : "3.5.18"; // see HistoryCheck

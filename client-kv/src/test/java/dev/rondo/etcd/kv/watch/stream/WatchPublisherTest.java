@@ -77,7 +77,7 @@ class WatchPublisherTest {
   }
 
   @Test
-  void aCompactionDuringAPauseIsAnError() {
+  void aCompactionWithoutDemandFailsTheSubscription() {
     subscribe(options -> options.bufferEvents(1));
     put("a", "b", "c");
     compact();
@@ -89,7 +89,7 @@ class WatchPublisherTest {
   }
 
   @Test
-  void aCompactionDuringAPauseCanBeAResync() {
+  void aCompactionWithoutDemandTriggersAResyncIfEnabled() {
     subscribe(options -> options.bufferEvents(1).resyncWhenCompacted());
     put("a", "b", "c");
     compact();
@@ -101,7 +101,7 @@ class WatchPublisherTest {
   }
 
   @Test
-  void theEndFollowsTheBufferedBatchesAndNeedsNoDemandOfItsOwn() {
+  void onErrorFollowsTheBufferedBatchesAndNeedsNoDemand() {
     subscribe(options -> {});
     put("a");
     connection.close();

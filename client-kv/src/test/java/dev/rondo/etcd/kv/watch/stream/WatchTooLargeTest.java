@@ -53,7 +53,7 @@ class WatchTooLargeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 100, 255})
-  void endsTheWatchWhoseMessageItIsAndNoOther(int count) {
+  void endsOnlyTheWatchWithTheOversizedMessage(int count) {
     server.maxBytes = 500;
     given.put("a");
     watchBeside(count / 2);
@@ -93,7 +93,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void isFoundInSecondsAmongVeryMany() {
+  void findsTheAffectedWatchOnAFullStreamWithinSeconds() {
     server.maxBytes = 500;
     watchBeside(WatchStream.MAX_WATCHES - 1);
     given.watch(recordingWatchListener);
@@ -108,7 +108,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void allEndThatHaveIt() {
+  void endsAllWatchesThatMatchTheOversizedEvent() {
     server.maxBytes = 500;
     var all = new ArrayList<WatchFixture.RecordingWatchListener>();
     for (int i = 0; i < 20; i++) {
@@ -132,7 +132,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void streamsTakeOthersAgainAfterAWhile() {
+  void anAffectedStreamAcceptsNewWatchesOnlyAfterADelay() {
     server.maxBytes = 500;
     watchBeside(10);
     given.watch(recordingWatchListener);
@@ -151,7 +151,7 @@ class WatchTooLargeTest {
 
   /** Etcd sends what it has before it has answered the creation as one message. */
   @Test
-  void goesOnWhereTheNextTryBringsFragments() {
+  void continuesIfARetryDeliversFragments() {
     server.maxBytes = 500;
     server.refusal = request -> fragmentsFrom(3);
     for (int i = 0; i < 3; i++) {
@@ -173,7 +173,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void tellsNothingOfARevisionWhoseRestIsTooLarge() {
+  void deliversNoPartOfARevisionIfALaterFragmentIsTooLarge() {
     server.maxBytes = 500;
     server.fragment = 1;
     given.watch(recordingWatchListener);
@@ -187,7 +187,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void isNotBlamedForWhatCameBefore() {
+  void continuesIfEachOversizedMessageSucceedsOnRetry() {
     server.fragment = 1;
     server.historyBatch = 1;
     for (int i = 0; i < 12; i++) {
@@ -210,7 +210,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void failsToCreateWhereNoAnswerIsTaken() {
+  void failsCreationIfEvenTheCreateResponseIsTooLarge() {
     server.maxBytes = 1;
 
     var watch = given.start(recordingWatchListener, options -> {});
@@ -223,7 +223,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void closesUnderSuspicion() {
+  void watchesCanBeClosedDuringTheSearchForTheAffectedWatch() {
     server.maxBytes = 500;
     watchBeside(3);
     given.watch(recordingWatchListener);
@@ -238,7 +238,7 @@ class WatchTooLargeTest {
   }
 
   @Test
-  void staysUnderSuspicionWhenItsStreamEndsForAnotherReason() {
+  void findsTheAffectedWatchDespiteUnrelatedStreamFailures() {
     server.maxBytes = 500;
     watchBeside(3);
     given.watch(recordingWatchListener);

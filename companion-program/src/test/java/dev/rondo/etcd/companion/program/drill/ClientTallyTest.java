@@ -44,7 +44,7 @@ class ClientTallyTest {
   }
 
   @Test
-  void failedCallsPassUpToTheirMaximum() {
+  void aClientPassesWithUpToTheAllowedNumberOfFailedCalls() {
     tally.addEnded(call(0, 1, "CANCELLED"));
     assertThat(tally.passes(SETTINGS)).isTrue();
 
@@ -60,7 +60,7 @@ class ClientTallyTest {
   }
 
   @Test
-  void slowCallsPassUpToTheirShare() {
+  void aClientPassesWithUpToTheAllowedShareOfSlowCalls() {
     addCalls("Range", 3, 27);
     assertThat(tally.passes(SETTINGS)).isTrue();
 

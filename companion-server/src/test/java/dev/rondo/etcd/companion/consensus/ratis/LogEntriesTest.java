@@ -13,7 +13,7 @@ final class LogEntriesTest {
   private final LogEntries entries = new LogEntries();
 
   @Test
-  void aRepeatedEntryLeavesTheLaterOnes() {
+  void aDuplicateEntryDoesNotTruncateTheLog() {
     fill(5, 0);
 
     entries.add(entry(1, 2, 0));
@@ -22,7 +22,7 @@ final class LogEntriesTest {
   }
 
   @Test
-  void anEntryOfAnotherTermReplacesTheLaterOnes() {
+  void aConflictingEntryFromAnotherTermTruncatesTheLog() {
     fill(5, 0);
 
     entries.add(entry(2, 2, 0));
@@ -37,7 +37,7 @@ final class LogEntriesTest {
     "1000000, 99, 67", // by their size
     "1000000, 9, 10" // but never before they are applied
   })
-  void dropsTheOldestOfAHundredEntries(int size, long applied, long first) {
+  void trimsTheOldestAppliedEntriesByCountOrSize(int size, long applied, long first) {
     fill(100, size);
 
     entries.trim(applied, 40);

@@ -36,7 +36,7 @@ final class PausedJvmTest {
   }
 
   @Test
-  void theLeaderStays() {
+  void theLeaderDoesNotChangeAfterAJvmPause() {
     var printed = Command.run(JavaProgram.command(JavaProgram.arguments(Program.class, List.of())));
 
     var leaderships = printed.lines().toList();

@@ -25,7 +25,7 @@ final class RaftElectionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
-  void aNewClusterElectsALeaderWhomAllKnow(int count) {
+  void aNewClusterAgreesOnOneLeader(int count) {
     try (var cluster = cluster().startVoters(count)) {
       var leader = cluster.leaderOf(cluster.members());
 
@@ -52,7 +52,7 @@ final class RaftElectionTest {
   }
 
   @Test
-  void anIsolatedFollowerThatComesBackDisturbsNobody() {
+  void anIsolatedFollowerRejoinsWithoutChangingTheLeaderOrTerm() {
     try (var cluster = cluster().startVoters(3)) {
       cluster.leaderOf(cluster.members());
       var before = cluster.leader().leadership();
@@ -143,7 +143,7 @@ final class RaftElectionTest {
   }
 
   @Test
-  void leadershipIsNotHandedToAStranger() {
+  void rejectsALeadershipTransferToANonMember() {
     try (var cluster = cluster().startVoters(1)) {
       assertThatThrownBy(() -> get(cluster.leader().transferLeadership(9, PATIENCE)))
           .isInstanceOf(NotProposedException.class)
@@ -152,7 +152,7 @@ final class RaftElectionTest {
   }
 
   @Test
-  void onlyTheLeaderHandsOver() {
+  void aFollowerCannotTransferLeadership() {
     try (var cluster = cluster().startVoters(3)) {
       cluster.leaderOf(cluster.members());
       long follower = cluster.follower();
@@ -204,7 +204,7 @@ final class RaftElectionTest {
   }
 
   @Test
-  void changesOfLeadershipAreTold() {
+  void reportsEachLeadershipChangeOnce() {
     try (var cluster = cluster().startVoters(1)) {
       var now = cluster.leader().leadership();
 

@@ -57,7 +57,7 @@ final class RatisProposalTest {
 
   @Test
   @Measured
-  void followersHearOfACommitAtOnceAndNotWithTheNextHeartbeat() throws Exception {
+  void followersApplyACommitWithoutWaitingForTheNextHeartbeat() throws Exception {
     var slow = Duration.ofSeconds(10);
     var consensusTimings =
         new ConsensusTimings(slow.multipliedBy(3), slow.multipliedBy(4), slow, slow);
@@ -71,7 +71,7 @@ final class RatisProposalTest {
   }
 
   @Test
-  void theLargestEntryIsTakenAndALargerOrEmptyOneIsNot() throws Exception {
+  void acceptsAMaximumSizeEntryAndRejectsLargerOrEmptyEntries() throws Exception {
     try (var cluster = cluster(3)) {
       var follower = cluster.member(cluster.follower());
 
@@ -119,7 +119,7 @@ final class RatisProposalTest {
   }
 
   @Test
-  void theOutcomeIsUnknownIfTheLeaderLosesOfficeWithTheEntryInItsLog() throws Exception {
+  void theOutcomeIsUnknownIfTheLeaderIsDeposedWithTheEntryInItsLog() throws Exception {
     try (var cluster = cluster(3)) {
       long old = cluster.leaderId();
       cluster.isolate(old);
@@ -150,7 +150,7 @@ final class RatisProposalTest {
   }
 
   @Test
-  void anEntryUnderWayFailsWhenItsProposerIsClosed() throws Exception {
+  void theOutcomeIsUnknownIfTheProposerIsClosedWithTheEntryInFlight() throws Exception {
     try (var cluster = cluster(3)) {
       long old = cluster.leaderId();
       cluster.isolate(old);
@@ -163,7 +163,7 @@ final class RatisProposalTest {
   }
 
   @Test
-  void aMessageIsAnsweredByTheMemberAsked() throws Exception {
+  void aPeerRequestIsAnsweredByItsTargetMember() throws Exception {
     try (var cluster = cluster(3)) {
       var answer = get(cluster.member(1).sendRequest(2, ByteString.copyFromUtf8("hello")));
 

@@ -64,7 +64,7 @@ final class RatisReconfigurationTest {
   }
 
   @Test
-  void aLoneMemberTakesInASecondVoter() throws Exception {
+  void aSingleMemberClusterAddsASecondVoter() throws Exception {
     try (var cluster = cluster(1)) {
       cluster.startLearner(2);
       var two = Configuration.of(Set.of(1L, 2L));
@@ -78,7 +78,7 @@ final class RatisReconfigurationTest {
   }
 
   @Test
-  void aMemberThatJoinedStartsAgainAsWhatItHasBecome() throws Exception {
+  void aPromotedLearnerRestartsAsAVoter() throws Exception {
     try (var cluster = cluster(3)) {
       cluster.startLearner(4);
       get(cluster.leader().reconfigure(THREE, THREE_AND_LEARNER));
@@ -125,7 +125,7 @@ final class RatisReconfigurationTest {
   }
 
   @Test
-  void anotherConfigurationThanExpectedIsNotReplaced() {
+  void rejectsAChangeIfTheCurrentConfigurationIsNotTheExpectedOne() {
     try (var cluster = cluster(3)) {
       assertThatThrownBy(() -> get(cluster.leader().reconfigure(FOUR, one())))
           .isInstanceOfSatisfying(
@@ -148,7 +148,7 @@ final class RatisReconfigurationTest {
   }
 
   @Test
-  void aMemberThatDoesNotRunIsNotTakenIn() throws Exception {
+  void rejectsAddingAMemberThatIsNotRunning() throws Exception {
     try (var cluster = cluster(3)) {
       assertThatThrownBy(() -> get(cluster.leader().reconfigure(THREE, THREE_AND_LEARNER)))
           .isInstanceOfSatisfying(

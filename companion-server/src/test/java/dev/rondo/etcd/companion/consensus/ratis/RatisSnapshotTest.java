@@ -22,7 +22,7 @@ final class RatisSnapshotTest {
   private static final String LONG = "a line of some length ".repeat(5);
 
   @Test
-  void aFollowerThatWasAwayLongIsSentTheLeadersSnapshot() throws Exception {
+  void aRestartedFollowerThatLagsFarBehindIsSentTheLeadersSnapshot() throws Exception {
     try (var cluster = cluster().startVoters(3)) {
       long away = cluster.follower();
       cluster.kill(away);
@@ -38,7 +38,7 @@ final class RatisSnapshotTest {
   }
 
   @Test
-  void aFollowerThatWasCutOffIsSentTheLeadersSnapshotWhileItRuns() throws Exception {
+  void aPartitionedFollowerIsSentTheLeadersSnapshotWithoutARestart() throws Exception {
     try (var cluster = cluster().startVoters(3)) {
       cluster.proposeMany(1, "before ", 5_000);
       long away = cluster.follower();
@@ -92,7 +92,7 @@ final class RatisSnapshotTest {
   }
 
   @Test
-  void aSnapshotReplacesWhatADeposedLeaderCouldNotCommit() throws Exception {
+  void aSnapshotReplacesTheUncommittedEntriesOfADeposedLeader() throws Exception {
     try (var cluster = cluster().startVoters(3)) {
       long deposed = cluster.leaderId();
       cluster.isolate(deposed);
@@ -108,7 +108,7 @@ final class RatisSnapshotTest {
   }
 
   @Test
-  void aMemberWhoseLogWasCutStartsFromItsOwnState() throws Exception {
+  void aMemberWithATrimmedLogRestartsFromItsOwnSnapshot() throws Exception {
     try (var cluster = cluster().startVoters(1)) {
       cluster.proposeMany(1, LONG, MANY);
       assertThat(cluster.member(1).entries().firstIndex()).isPositive();

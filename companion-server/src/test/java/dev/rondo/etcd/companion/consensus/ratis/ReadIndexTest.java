@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class ReadIndexTest {
 
   @Test
-  void coversWhatWasCommittedBeforeOnLeaderFollowersAndLearner() throws Exception {
+  void coversAllEarlierCommitsOnLeaderFollowersAndLearner() throws Exception {
     try (var cluster = cluster()) {
       cluster.startLearner(4);
       var voters = cluster.leader().configuration();
@@ -44,7 +44,7 @@ final class ReadIndexTest {
 
   /** Where Ratis' own read index would answer from the past. */
   @Test
-  void aLeaderThatWasReplacedUnnoticedConfirmsNothing() throws Exception {
+  void failsOnAnIsolatedLeaderThatHasBeenReplaced() throws Exception {
     try (var cluster = cluster()) {
       long old = cluster.leaderId();
       cluster.propose(old, "before");
@@ -59,7 +59,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  void aLeaderCutOffConfirmsNothingFromThatMomentOn() throws Exception {
+  void failsOnALeaderAsSoonAsItIsIsolated() throws Exception {
     try (var cluster = cluster()) {
       long old = cluster.leaderId();
       awaitReadIndex(cluster.member(old));
@@ -74,7 +74,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  void aSilentLinkEndsInATimeout() throws Exception {
+  void timesOutIfTheLinkToTheLeaderStalls() throws Exception {
     try (var cluster = cluster()) {
       long follower = cluster.follower();
       cluster.network.delay(
@@ -87,7 +87,7 @@ final class ReadIndexTest {
   }
 
   @Test
-  void oneMemberAloneConfirmsAtOnce() throws Exception {
+  void completesImmediatelyInASingleMemberCluster() throws Exception {
     try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(1)) {
       cluster.propose(1, "entry");
 

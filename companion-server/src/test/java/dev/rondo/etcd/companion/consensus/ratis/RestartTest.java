@@ -46,7 +46,7 @@ final class RestartTest {
   }
 
   @Test
-  void aLoneMemberKeepsEverything() throws Exception {
+  void aSingleMemberKeepsItsEntriesAcrossARestart() throws Exception {
     try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(1)) {
       cluster.propose(1, "entry");
 
@@ -58,7 +58,7 @@ final class RestartTest {
   }
 
   @Test
-  void twentyClustersLeaveNoThread() throws Exception {
+  void startingAndStoppingTwentyClustersLeaksNoThreads() throws Exception {
     startAndStop(); // what the first one needs for all, it may leave
     var before = threads();
 

@@ -37,7 +37,7 @@ class FeaturesTest {
   }
 
   @Test
-  void aRestartedFollowerHearsOfTheLeaderFirst() {
+  void aRestartedFollowerWaitsForTheLeaderInsteadOfStartingAnElection() {
     try (var patient = new ElectionCounter(GentleRestart.cluster());
         var hasty = new ElectionCounter(GentleRestart.cluster().restartElectionTicks(1))) {
       GentleRestart.run(2, patient, hasty);
@@ -48,7 +48,7 @@ class FeaturesTest {
   }
 
   @Test
-  void theFirstOfSeveralSecureEndpointsMayDie() throws InterruptedException {
+  void noCallFailsWhenTheFirstOfSeveralTlsEndpointsDies() throws InterruptedException {
     var traffic = SecureFailover.run(Duration.ofSeconds(1));
 
     assertThat(traffic.reads().succeeded()).isPositive();

@@ -18,14 +18,14 @@ class LeaseFeaturesTest {
   private static final long TOLERANCE_SECONDS = 2;
 
   @Test
-  void manyLeasesEndTogether() throws InterruptedException {
+  void manyLeasesThatExpireTogetherAreRevokedWithinThirtySeconds() throws InterruptedException {
     var ending = Leases.endTogether(new Story(), 2000, Duration.ofSeconds(10));
 
     assertThat(ending.gone()).isLessThan(Duration.ofSeconds(30));
   }
 
   @Test
-  void aLeaseRunsDownUnderEachLeader() throws InterruptedException {
+  void checkpointsPreserveTheRemainingTtlAcrossLeaderChanges() throws InterruptedException {
     assertThat(LeaseCheckpoints.run(Duration.ofSeconds(5)))
         .hasSize(3)
         .allSatisfy(

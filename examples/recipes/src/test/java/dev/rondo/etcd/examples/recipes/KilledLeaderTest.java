@@ -71,7 +71,7 @@ class KilledLeaderTest {
   }
 
   @Test
-  void theConfigurationFollowsValidValuesAndOutlastsOthers() throws IOException {
+  void theConfigurationAppliesValidValuesAndIgnoresInvalidOnes() throws IOException {
     String key = "config/limits/orders";
     kv.put(key, "many");
     try (var program = new RecipeProcess(LiveConfiguration.class, endpoints)) {
@@ -96,7 +96,7 @@ class KilledLeaderTest {
   }
 
   @Test
-  void theElectedJobGoesOnBilling() throws IOException {
+  void theElectedJobContinuesBilling() throws IOException {
     kv.put("orders/open/17", "12.50");
     try (var program = new RecipeProcess(ElectedJob.class, endpoints, "a")) {
       program.awaitOutput("a has billed order 17");
@@ -112,7 +112,7 @@ class KilledLeaderTest {
   }
 
   @Test
-  void theWorkQueueSetsABadJobAsideAndGoesOn() throws IOException {
+  void theWorkQueueMovesABadJobToFailedAndContinues() throws IOException {
     kv.put("jobs/waiting/bad", "many");
     kv.put("jobs/waiting/first", "3\n");
     try (var program = new RecipeProcess(WorkQueue.class, endpoints, "a")) {

@@ -57,7 +57,7 @@ class RecipeCostsTest {
   }
 
   @Test
-  void aJobOfABacklogCostsWhatThePageSays() throws Exception {
+  void aJobInABacklogHasTheDocumentedCost() throws Exception {
     assertThat(costInABacklog(1, 20)).isEqualTo(stated("work-queue.md", "a backlog, 1 worker"));
   }
 
@@ -65,7 +65,7 @@ class RecipeCostsTest {
   @ParameterizedTest
   @ValueSource(ints = {4, 16})
   @FullRun.Figures
-  void workersThatCompeteForABacklogCostAboutWhatThePageSays(int workers) throws Exception {
+  void workersThatCompeteForABacklogHaveAboutTheDocumentedCost(int workers) throws Exception {
     long cost = costInABacklog(workers, 300);
 
     System.out.println(workers + " workers: " + cost + " entries for each job");
@@ -100,7 +100,7 @@ class RecipeCostsTest {
   /** Each job lasts for twenty polls of the others, and two of them may reach for it at once. */
   @Test
   @FullRun.Figures
-  void workersThatPollCostAboutWhatThePageSays() {
+  void pollingWorkersHaveAboutTheDocumentedCost() {
     var polls = new Semaphore(0);
     WorkQueue.Handler slow =
         (id, job) -> {
@@ -148,7 +148,7 @@ class RecipeCostsTest {
   }
 
   @Test
-  void shardsCostEntriesOnlyWhenTheyMove() {
+  void shardsWriteRaftEntriesOnlyWhenTheyMove() {
     try (Shards first = new Shards(etcd, "a", NO_WORK)) {
       await().until(() -> first.doRound().size() == Shards.COUNT);
       try (Shards second = new Shards(etcd, "b", NO_WORK)) {

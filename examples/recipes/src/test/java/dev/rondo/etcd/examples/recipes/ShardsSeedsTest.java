@@ -36,7 +36,7 @@ class ShardsSeedsTest {
   }
 
   @Test
-  void noWriteOfAFormerOwnerIsAppliedAfterOneOfTheNextAndEachShardGetsAnOwner() {
+  void aFormerOwnerNeverWritesAfterItsSuccessorAndEachShardGetsAnOwner() {
     SimulatedWorkers.forEachSeed(seed -> run(seed, true));
   }
 

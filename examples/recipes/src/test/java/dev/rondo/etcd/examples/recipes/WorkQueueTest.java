@@ -46,7 +46,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void aJobThatHasFailedExpiresInTimeAndLeavesNothing() throws InterruptedException {
+  void aFailedJobStillExpiresWithItsTtlAndLeavesNoKeys() throws InterruptedException {
     kv.put(JOB, "bad", put -> put.ttl(ofSeconds(3)));
 
     poll(1);
@@ -58,7 +58,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void puttingAJobAgainIsNoAttempt() throws InterruptedException {
+  void puttingAJobAgainDoesNotCountAsAnAttempt() throws InterruptedException {
     for (int i = 0; i <= MAX_ATTEMPTS; i++) {
       kv.put(JOB, "good");
     }
@@ -82,7 +82,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void aJobWhoseAttemptsWereCountedByItsVersionIsDone() throws InterruptedException {
+  void aJobWithAVersionBasedAttemptCountStillRuns() throws InterruptedException {
     kv.put(JOB, "good");
     kv.put(Bytes.utf8(JOB), Bytes.EMPTY, PutOptions::ignoreValue);
 
@@ -93,7 +93,8 @@ class WorkQueueTest {
   }
 
   @Test
-  void aJobThatIsSetAsideLeavesItsLeaseToOthersAndStays() throws InterruptedException {
+  void aJobMovedToFailedIsDetachedFromItsLeaseWithoutRevokingTheLease()
+      throws InterruptedException {
     LeaseId shared = etcd.leases().grant(ofMinutes(1)).id();
     kv.put("other", "", put -> put.lease(shared));
     kv.put(JOB, "bad", put -> put.lease(shared));
@@ -107,7 +108,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void aForeignKeyAmongTheClaimsHoldsNoJob() throws InterruptedException {
+  void anUnrelatedKeyUnderTheClaimsPrefixDoesNotBlockAJob() throws InterruptedException {
     kv.put(WorkQueue.CLAIMS + "17/note", "");
     kv.put(JOB, "good");
 

@@ -59,7 +59,7 @@ class JarExchangeTest {
 
   @ParameterizedTest
   @MethodSource("plans")
-  void noCallThatSucceedsOnJetcdFailsOnOursAndAllDifferencesAreListed(
+  void noCallThatSucceedsOnJetcdFailsOnRondoAndAllDifferencesAreListed(
       EtcdBackend backend, FaultPlan plan) throws IOException {
     Random random = new Random(plan.seed() * 31 + plan.members());
     Set<ListedDifference> differences = EnumSet.noneOf(ListedDifference.class);
@@ -91,7 +91,7 @@ class JarExchangeTest {
   }
 
   @Test
-  void thePageListsEachDifferenceThatIsAllowed() throws IOException {
+  void theMigrationGuideListsEveryAllowedDifference() throws IOException {
     String section =
         Files.readString(Path.of("../docs/coming-from-jetcd.md"))
             .replaceFirst("(?s).*?\n## What behaves differently(.*?)\n## .*", "$1")

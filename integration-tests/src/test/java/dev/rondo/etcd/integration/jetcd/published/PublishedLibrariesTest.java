@@ -44,8 +44,8 @@ class PublishedLibrariesTest {
 
   @ParameterizedTest
   @MethodSource("libraries")
-  void whatSucceedsOnJetcdSucceedsOnRondo(PublishedLibrary library, EtcdBackend backend)
-      throws Exception {
+  void libraryOperationsThatSucceedOnJetcdAlsoSucceedOnRondo(
+      PublishedLibrary library, EtcdBackend backend) throws Exception {
     List<File> original = library.overJetcd().classPath();
     List<File> exchanged = library.overRondo().classPath();
     assertThat(exchanged).noneMatch(jar -> jar.getName().startsWith("jetcd-core"));

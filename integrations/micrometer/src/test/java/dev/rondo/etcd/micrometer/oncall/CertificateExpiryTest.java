@@ -34,7 +34,7 @@ class CertificateExpiryTest {
   }
 
   @Test
-  void eachChangeHasALineAndMovesTheGauge() throws IOException {
+  void eachTlsChangeIsLoggedOnceAndUpdatesTheExpiryGauge() throws IOException {
     try (Certificates certificates = Certificates.create();
         ScriptedServer server = ScriptedServer.builder().tls(certificates.member(0)).start()) {
       CertificateFiles files = certificates.expiredClient();

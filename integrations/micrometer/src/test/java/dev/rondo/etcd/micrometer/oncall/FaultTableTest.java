@@ -55,7 +55,7 @@ class FaultTableTest {
 
   @ParameterizedTest
   @EnumSource
-  void theLogAndAnAlertNameTheFaultAndBlameNoOtherMember(OnCallFault fault) throws IOException {
+  void theLogAndAnAlertReportTheFaultAndBlameNoOtherMember(OnCallFault fault) throws IOException {
     try (ObservedDeployment deployment = new ObservedDeployment()) {
       deployment.startServices(folder);
       EtcdMember member = deployment.cluster.followers().get(0);
@@ -121,7 +121,7 @@ class FaultTableTest {
   }
 
   @Test
-  void aRollingRestartHasTwoLinesForEachMemberAndNoAlert() throws IOException {
+  void aRollingRestartLogsTwoLinesPerMemberAndFiresNoAlert() throws IOException {
     try (ObservedDeployment deployment = new ObservedDeployment()) {
       deployment.startServices(folder);
       System.out.println("[figure] a rolling restart");

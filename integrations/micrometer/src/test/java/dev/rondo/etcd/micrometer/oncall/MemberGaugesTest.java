@@ -68,7 +68,7 @@ class MemberGaugesTest {
   }
 
   @Test
-  void aHundredMembersThatWereReplacedAtOneAddressLeaveNoSeries() {
+  void seriesDoNotAccumulateWhenMembersAreReplacedAtTheSameAddress() {
     identify(server, 1);
     Connection connection = connect(server.endpoint());
     try (connection) {
@@ -85,7 +85,7 @@ class MemberGaugesTest {
   }
 
   @Test
-  void aHundredMembersThatWereReplacedAtNewAddressesLeaveNoSeries() {
+  void seriesDoNotAccumulateWhenMembersAreReplacedAtNewAddresses() {
     identify(server, 0xabc);
     try (Connection connection = connect(server.endpoint())) {
       for (int id = 1; id <= 100; id++) {
@@ -105,7 +105,7 @@ class MemberGaugesTest {
   }
 
   @Test
-  void anyNameIsOneShortPieceOfText() {
+  void sanitizesAndTruncatesMemberNamesInLabelsAndLogs() {
     try (ScriptedServer other = ScriptedServer.start()) {
       identify(server, 1);
       identify(other, 2);

@@ -78,8 +78,7 @@ class MemberLogTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ENDPOINTS", "NAME", "CONNECTIONS"})
-  void aMemberThatIsDownHasOneWarningAfterThreeSecondsAndOneLineWhenItIsBack(
-      Addressing addressing) {
+  void warnsOnceAfterAMemberIsDownForThreeSecondsAndLogsItsRecovery(Addressing addressing) {
     Connection connection = connect(addressing);
 
     follower.kill();
@@ -106,7 +105,7 @@ class MemberLogTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ENDPOINTS", "NAME", "CONNECTIONS"})
-  void aMemberThatIsDownFromTheStartIsNamedByItsAddress(Addressing addressing) {
+  void reportsAMemberThatIsDownFromTheStartByItsAddress(Addressing addressing) {
     follower.kill();
     try (Connection connection = cluster.newProcess(addressing).connect(Connection.builder())) {
       cluster.advance(ofMinutes(10));
@@ -128,7 +127,7 @@ class MemberLogTest {
   }
 
   @Test
-  void anElectionAndAQuickRestartHaveNoLine() {
+  void anElectionAndAQuickRestartAreNotLogged() {
     Connection connection = connect(Addressing.ENDPOINTS);
     SimulatedMember leader = cluster.leader();
 
@@ -141,7 +140,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aBriefStallBeforeTheLastCallHasNoLine() {
+  void aBriefStallBeforeTheClientGoesIdleIsNotLogged() {
     Connection connection = connect(Addressing.ENDPOINTS);
     follower.isolate();
     read(connection, ofMillis(600));
@@ -154,7 +153,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aMemberThatStallsForTwoSecondsOfEveryFourHasOneWarning() {
+  void warnsOnceAboutAMemberThatStallsForTwoSecondsOutOfFour() {
     Connection connection = connect(Addressing.ENDPOINTS);
 
     for (int i = 0; i < 30; i++) {
@@ -168,7 +167,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aCrashLoopHasASummaryEveryFiveMinutesAndItsEndIsLogged() {
+  void logsASummaryOfACrashLoopEveryFiveMinutesAndThenTheRecovery() {
     connect(Addressing.ENDPOINTS);
 
     IntStream.range(0, 120).forEach(i -> restart(follower, ofSeconds(5), ofSeconds(10)));
@@ -185,7 +184,7 @@ class MemberLogTest {
   }
 
   @Test
-  void anotherVerdictIsLoggedIfItStays() {
+  void logsAChangedVerdictIfItPersists() {
     Connection connection = connect(Addressing.ENDPOINTS);
     follower.isolate();
     read(connection, ofSeconds(10));
@@ -202,7 +201,7 @@ class MemberLogTest {
 
   @ParameterizedTest
   @EnumSource
-  void anOutageHasTwoLinesAndBlamesNoMember(Addressing addressing) {
+  void aFullOutageLogsTwoLinesAndBlamesNoMember(Addressing addressing) {
     Connection connection = connect(addressing);
 
     cluster.members().forEach(SimulatedMember::freeze);
@@ -214,7 +213,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aMemberThatStaysDownAfterAnOutageIsNamed() {
+  void warnsAboutAMemberThatStaysDownAfterAnOutage() {
     connect(Addressing.ENDPOINTS);
     cluster.members().forEach(SimulatedMember::kill);
     cluster.advance(ofSeconds(20));
@@ -226,7 +225,7 @@ class MemberLogTest {
   }
 
   @Test
-  void membersThatARandomBalancerHasNotYetShownAreNotBlamed() {
+  void doesNotWarnAboutMembersNotYetReachedThroughARandomLoadBalancer() {
     List<Connection> fleet =
         Stream.generate(
                 () -> cluster.newProcess(Addressing.CONNECTIONS).connect(Connection.builder()))
@@ -240,7 +239,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aBalancerThatPrefersOneMemberLeavesNoOtherMissing() {
+  void listsNoMissingMemberIfAStickyLoadBalancerSwitchesToAnotherMember() {
     SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
     process.front().offer(List.of(follower));
     try (Connection connection = process.connect(Connection.builder())) {
@@ -256,7 +255,7 @@ class MemberLogTest {
   }
 
   @Test
-  void watchesThatKeepBecomingStaleHaveOneWarning() {
+  void warnsOnceIfWatchesRepeatedlyBecomeStale() {
     KvClient kv = KvClient.over(connect(Addressing.ENDPOINTS));
     KeyCache cache = kv.cache(KeyRange.all());
 
@@ -272,7 +271,7 @@ class MemberLogTest {
   }
 
   @Test
-  void lostMembersStayListedAlthoughAllQuickTriesLeadToTheThird() {
+  void lostMembersStayListedIfTheLoadBalancerRoutesAllReconnectsToTheThird() {
     SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
     process.front().goRound();
     Connection connection = cluster.connect(process, Connection.builder());
@@ -287,7 +286,7 @@ class MemberLogTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 30, 600})
-  void anIsolatedMemberIsNotBackBetweenRareCalls(int secondsBetweenCalls) {
+  void anIsolatedMemberIsNotLoggedAsRecoveredBetweenInfrequentCalls(int secondsBetweenCalls) {
     KvClient kv = KvClient.over(connect(Addressing.ENDPOINTS));
 
     follower.isolate();
@@ -325,7 +324,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aMemberThatABalancerHasNeverOfferedIsNamedAfterSomeMinutes() {
+  void warnsAfterSomeMinutesAboutAMemberThatTheLoadBalancerNeverRoutesTo() {
     SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
     process.front().offer(cluster.members().stream().filter(member -> member != follower).toList());
     cluster.connect(process, Connection.builder());
@@ -339,7 +338,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aRemovedMemberLeavesTheList() {
+  void aRemovedMemberIsNoLongerListed() {
     Connection connection = connect(Addressing.NAME);
 
     follower.remove();
@@ -354,7 +353,7 @@ class MemberLogTest {
   }
 
   @Test
-  void aPauseOfTheClientIsNamedAndBlamesNoMember() {
+  void logsAClientProcessPauseAndBlamesNoMember() {
     SimulatedProcess process = cluster.newProcess();
     KvClient.over(cluster.connect(process, Connection.builder())).cache(KeyRange.all());
 

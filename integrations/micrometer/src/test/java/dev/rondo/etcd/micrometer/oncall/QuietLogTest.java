@@ -18,7 +18,7 @@ class QuietLogTest {
   @TempDir Path folder;
 
   @Test
-  void tenCalmMinutesHaveNoLineAndNoAlert() throws IOException {
+  void tenMinutesWithoutFaultsLogNothingAndFireNoAlert() throws IOException {
     try (ObservedDeployment deployment = new ObservedDeployment()) {
       deployment.startServices(folder);
 
@@ -32,7 +32,7 @@ class QuietLogTest {
   }
 
   @Test
-  void tenMinutesBesideTwentyBusyLoopsHaveAtMostTenLines() throws IOException {
+  void tenMinutesOfCpuContentionLogAtMostTenLines() throws IOException {
     try (ObservedDeployment deployment = new ObservedDeployment()) {
       deployment.startServices(folder);
 

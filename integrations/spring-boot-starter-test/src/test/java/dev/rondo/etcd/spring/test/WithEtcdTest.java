@@ -36,12 +36,12 @@ class WithEtcdTest {
   @Autowired private Etcd etcd;
 
   @Test
-  void theImportSeesTheKeys(@Value("${formula}") String formula) {
+  void theConfigImportLoadsTheKeysFromTheAnnotation(@Value("${formula}") String formula) {
     assertThat(formula).isEqualTo("a=b");
   }
 
   @RepeatedTest(2)
-  void theFaultsOfATestEndWithIt() {
+  void injectedFaultsAreRepairedAfterEachTest() {
     assertThat(cluster.members()).hasSize(3).allMatch(CompanionMember::isRunning);
     assertThat(etcd.kv().get("config/application/formula")).isPresent();
 
@@ -51,7 +51,7 @@ class WithEtcdTest {
   }
 
   @Test
-  void otherAttributesGiveAnotherClusterWhichEndsWithItsContext() {
+  void differentAttributesStartASeparateClusterThatStopsWithItsContext() {
     TestContext other = new TestContextManager(OtherKeys.class).getTestContext();
     CompanionCluster own = other.getApplicationContext().getBean(CompanionCluster.class);
     assertThat(other.getApplicationContext().getEnvironment().getProperty("formula"))
@@ -74,7 +74,7 @@ class WithEtcdTest {
   }
 
   @Test
-  void turnsOnAStarterThatIsOffForOtherTests() {
+  void enablesTheStarterEvenIfItIsDisabledForOtherTests() {
     TestContext on = new TestContextManager(OffByDefault.class).getTestContext();
 
     assertThat(on.getApplicationContext().getBean(Etcd.class).kv().get("orders/17")).isPresent();
@@ -83,7 +83,7 @@ class WithEtcdTest {
   }
 
   @Test
-  void mistakesAreNamed() {
+  void reportsAMalformedKeyAndAMissingSpringBootTestAnnotation() {
     assertThatThrownBy(() -> load(NoValue.class)).hasStackTraceContaining("must be like key=value");
     assertThatThrownBy(() -> load(NoSpringBoot.class))
         .hasStackTraceContaining("needs @SpringBootTest");
@@ -96,7 +96,7 @@ class WithEtcdTest {
   @Nested
   class InANestedClass {
     @Test
-    void theClusterIsTheSame(@Autowired CompanionCluster own) {
+    void sharesTheClusterOfTheEnclosingClass(@Autowired CompanionCluster own) {
       assertThat(own).isSameAs(cluster);
     }
   }

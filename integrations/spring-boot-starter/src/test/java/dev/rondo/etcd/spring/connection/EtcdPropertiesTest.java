@@ -91,7 +91,7 @@ class EtcdPropertiesTest {
   }
 
   @Test
-  void eachPropertyIsDescribedForIdesAndOnThePage() throws IOException {
+  void eachPropertyHasIdeMetadataAndIsInTheManual() throws IOException {
     String page =
         Files.readString(Path.of("../../docs/integrations/spring-boot.md"))
             + Files.readString(Path.of("../../docs/integrations/spring-cloud.md"));
@@ -124,7 +124,7 @@ class EtcdPropertiesTest {
   }
 
   @Test
-  void showsNoSecret() {
+  void toStringHidesSecrets() {
     assertThat(bind("password=secret token=secret http-proxy=me:secret@proxy.invalid:1").toString())
         .doesNotContain("secret");
   }
@@ -156,7 +156,7 @@ class EtcdPropertiesTest {
     "liveness.probe=1ms, liveness:",
     "max-txn-ops=1, max-txn-ops:"
   })
-  void refusesAPropertyByItsName(String given, String message) {
+  void rejectsAnInvalidPropertyAndReportsItsName(String given, String message) {
     EtcdBuilderCustomizer neverConnect =
         builder -> {
           throw new AssertionError("accepted");
@@ -170,13 +170,13 @@ class EtcdPropertiesTest {
 
   @ParameterizedTest
   @MethodSource("namesOfTheConnection")
-  void anEmptyPropertyIsNotSet(String name) {
+  void treatsAnEmptyPropertyAsUnset(String name) {
     assertThat(bind(name + "=")).usingRecursiveComparison().isEqualTo(bind(""));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"endpoints=,", "endpoints[0]=", "dns-servers=,", "dns-servers[0]="})
-  void anEmptyElementOfAListIsNotSet(String given) {
+  void treatsAnEmptyListElementAsUnset(String given) {
     assertThat(bind(given)).usingRecursiveComparison().isEqualTo(bind(""));
   }
 

@@ -147,7 +147,7 @@ class ServiceRegistryBeansTest {
   }
 
   @Test
-  void theEndpointOnTheManagementPortTakesTheApplicationOutAndBack() throws Exception {
+  void theActuatorEndpointDeregistersAndReregistersTheApplication() throws Exception {
     var application =
         shop(Web.class)
             .properties(
@@ -175,7 +175,7 @@ class ServiceRegistryBeansTest {
   }
 
   @Test
-  void theRegistrationIsWhatEtcdListsAndHealthReadsNoOtherInstances() throws Exception {
+  void theRegistrationBeanMatchesTheEtcdEntryAndHealthLoadsNoOtherInstances() throws Exception {
     try (var shop = shop(Web.class).run(WEB)) {
       Registration own = shop.getBean(Registration.class);
       await().until(() -> !announced.isEmpty());
@@ -219,7 +219,7 @@ class ServiceRegistryBeansTest {
   }
 
   @Test
-  void theEventAndTheStatusWaitForEtcd() {
+  void theStatusIsUnknownAndNoEventIsPublishedUntilEtcdIsReachable() {
     URI member = URI.create(cluster.endpoints().get(0));
     try (TcpProxy proxy = TcpProxy.to(member.getHost(), member.getPort())) {
       proxy.blackhole();
@@ -279,7 +279,7 @@ class ServiceRegistryBeansTest {
   }
 
   @Test
-  void aGrpcServerMayReadTheRegistrationThatLaterHasItsPort() {
+  void aGrpcServerMayDependOnTheRegistrationBeanWhichLaterReportsItsPort() {
     try (var shop =
         shop(Registering.class, GrpcServer.class).run("--rondo.etcd.registry.host=shop.test")) {
       assertThat(shop.getBean(Registration.class).getUri())
@@ -295,7 +295,7 @@ class ServiceRegistryBeansTest {
   }
 
   @Test
-  void aServiceInstanceBeanOfTheApplicationIsStillTheOneToInject() {
+  void theApplicationsOwnServiceInstanceBeanTakesPrecedenceForInjection() {
     try (var shop = shop(Registering.class, InstanceBean.class).run(ADDRESS)) {
       assertThat(shop.getBean(ServiceInstance.class).getServiceId()).isEqualTo("legacy");
       assertThat(shop.getBean(Registration.class).getServiceId()).isEqualTo("shop");
@@ -319,7 +319,7 @@ class ServiceRegistryBeansTest {
   }
 
   @Test
-  void anotherStarterKeepsItsBeansAndItsEventAndTheApplicationIsStillRegistered() {
+  void registersWithoutPublishingBeansOrEventsIfAnotherRegistryStarterIsPresent() {
     try (var shop = shop(WithOtherStarter.class).run(ADDRESS)) {
       await().until(() -> entries().size() == 1);
 

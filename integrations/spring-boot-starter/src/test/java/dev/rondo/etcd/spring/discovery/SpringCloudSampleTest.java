@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @CiOnly
 class SpringCloudSampleTest {
   @Test
-  void theApplicationOfThePageCompiles(@TempDir Path folder) throws IOException {
+  void theSampleApplicationInTheManualCompiles(@TempDir Path folder) throws IOException {
     ManualPage page = new ManualPage(Path.of("../../docs/integrations/spring-cloud.md"));
 
     assertThat(page.compileClasses(folder)).as("the classes of %s", page).containsExactly("Orders");

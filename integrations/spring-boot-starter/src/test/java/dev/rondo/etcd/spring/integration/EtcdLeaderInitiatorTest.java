@@ -104,7 +104,7 @@ class EtcdLeaderInitiatorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aCandidateThatIgnoresTheEndOfItsTermIsReportedOnceAndKeepsItsKey(
+  void aCandidateThatIgnoresAStopOrYieldIsLoggedOnceAndKeepsItsKey(
       boolean isYield, CapturedOutput log) {
     var end = new CompletableFuture<Void>();
     var stubborn =
@@ -139,7 +139,8 @@ class EtcdLeaderInitiatorTest {
 
   @Test
   @SuppressWarnings("ThreadPriorityCheck") // the priority is what is tested
-  void theCandidatesThreadTakesNothingFromTheCallerOfStart() throws InterruptedException {
+  void theCandidateThreadInheritsNoThreadLocalsPriorityOrClassLoaderFromStart()
+      throws InterruptedException {
     var request = new InheritableThreadLocal<String>();
     var seen = new CompletableFuture<List<?>>();
     var candidate =
@@ -205,7 +206,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
-  void aCandidateThatClosesItsApplicationDoesNotWaitForItself() {
+  void stoppingTheInitiatorFromOnGrantedDoesNotDeadlock() {
     var self = new CompletableFuture<EtcdLeaderInitiator>();
     self.complete(
         start(
@@ -220,7 +221,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
-  void aCandidateThatThrowsIsRevokedAndStandsAgain(CapturedOutput log) {
+  void aCandidateThatThrowsIsRevokedAndCampaignsAgain(CapturedOutput log) {
     start(
         new RecordingCandidate("a", calls) {
           @Override
@@ -237,7 +238,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
-  void aLossIsLoggedWithItsReasonAndWithoutStackTraces(CapturedOutput log) {
+  void logsLostLeadershipWithItsReasonAndWithoutStackTraces(CapturedOutput log) {
     start(
         new RecordingCandidate("a", calls) {
           @Override
@@ -260,7 +261,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
-  void logsTheExceptionOfACallbackEvenIfALossHasCausedIt(CapturedOutput log) {
+  void logsACallbackExceptionEvenIfLostLeadershipCausedIt(CapturedOutput log) {
     start(
         new RecordingCandidate("a", calls) {
           @Override
@@ -342,7 +343,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
-  void hasTheTimeToLiveOfItsClient() {
+  void usesTheSessionTtlOfItsClient() {
     var coordination = store.connect().coordination().withTtl(Duration.ofSeconds(42));
 
     store.start(new EtcdLeaderInitiator(coordination, new RecordingCandidate("a", calls)));
@@ -353,7 +354,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
-  void endsWithItsClient() {
+  void stopsWhenItsClientIsClosed() {
     Etcd etcd = store.connect();
     var initiator =
         store.start(

@@ -45,7 +45,7 @@ class EtcdLockRegistryTest {
   }
 
   @Test
-  void aKeyMustHaveTheSameTextInAllProcesses() {
+  void identifiesKeysByTheirStringFormAndRejectsPlainObjectsAndEmptyKeys() {
     assertThat(List.<Object>of(17, UUID.randomUUID(), Code.CLOSED))
         .allMatch(key -> locks.obtain(key).equals(locks.obtain(key.toString())));
     assertThatThrownBy(() -> locks.obtain(new Object()))
@@ -131,7 +131,7 @@ class EtcdLockRegistryTest {
   }
 
   @Test
-  void theBeanHasThePrefixAndTheTimeToLiveOfItsProperties() {
+  void theBeanUsesTheConfiguredPrefixAndTtl() {
     store
         .application()
         .withPropertyValues("rondo.etcd.locks.prefix=shop/", "rondo.etcd.locks.ttl=1h")
@@ -142,7 +142,7 @@ class EtcdLockRegistryTest {
   }
 
   @Test
-  void aTimeToLiveThatIsTooShortStopsTheStart() {
+  void aTooShortTtlFailsStartup() {
     store
         .application()
         .withPropertyValues("rondo.etcd.locks.ttl=10")
@@ -154,7 +154,7 @@ class EtcdLockRegistryTest {
   }
 
   @Test
-  void thereIsNoBeanWhereItIsNotWanted() {
+  void createsNoBeanIfDisabledOrAnotherRegistryExistsOrSpringIntegrationIsMissing() {
     ApplicationContextRunner usual = store.application();
 
     for (ApplicationContextRunner application :

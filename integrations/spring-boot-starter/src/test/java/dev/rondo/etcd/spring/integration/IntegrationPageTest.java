@@ -59,7 +59,7 @@ class IntegrationPageTest {
   }
 
   @Test
-  void aListenerThatThrowsLeavesNeitherAnIdleLeaderNorAWorkingFollower() {
+  void roleEndpointsStillStartAndStopIfAnEventListenerThrows() {
     try (ElectionStore store = ElectionStore.companion()) {
       store
           .application()

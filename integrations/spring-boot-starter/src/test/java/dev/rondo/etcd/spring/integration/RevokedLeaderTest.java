@@ -35,7 +35,7 @@ class RevokedLeaderTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void underSpringsInitiatorItStepsDownAndCanLeadAgain(EtcdBackend backend) {
+  void stepsDownAndCanLeadAgainWithSpringsInitiator(EtcdBackend backend) {
     try (ElectionStore store = ElectionStore.on(backend)) {
       revokeInTurn(
           "Spring's initiator on " + backend,
@@ -49,7 +49,7 @@ class RevokedLeaderTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void underOursItStepsDownAndCanLeadAgain(EtcdBackend backend) {
+  void stepsDownAndCanLeadAgainWithRondosInitiator(EtcdBackend backend) {
     try (ElectionStore store = ElectionStore.on(backend)) {
       revokeInTurn(
           "Rondo's initiator on " + backend,
@@ -62,7 +62,7 @@ class RevokedLeaderTest {
   }
 
   @Test
-  void aLeaderThatDoesNotKnowOfItsLossCannotWrite() {
+  void aLeaderThatHasNotNoticedItsRevocationCannotWrite() {
     try (ElectionStore store = ElectionStore.companion()) {
       TcpProxy network = store.newProxy();
       LeaderTerm former = awaitTerm(store, store.connect(network.authority()));

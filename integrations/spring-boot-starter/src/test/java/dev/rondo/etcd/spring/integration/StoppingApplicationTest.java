@@ -27,7 +27,8 @@ import org.springframework.integration.leader.Context;
 class StoppingApplicationTest {
   @ParameterizedTest
   @EnumSource
-  void theJvmEndsAndItsKeyGoes(ProgramStop stop) throws IOException, InterruptedException {
+  void theJvmExitsAndItsLeaderKeyIsDeleted(ProgramStop stop)
+      throws IOException, InterruptedException {
     try (ElectionStore store = ElectionStore.on(EtcdBackend.any())) {
       stop.run(
           LeadingApplication.class,

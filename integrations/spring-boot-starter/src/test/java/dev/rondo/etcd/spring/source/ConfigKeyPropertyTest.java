@@ -68,7 +68,7 @@ class ConfigKeyPropertyTest extends ParserContract {
   }
 
   @Property(seed = SEED, tries = 100)
-  void aValueLosesOnlyWhatAnEditorHasAdded(@ForAll String text) {
+  void stripsOnlyTheByteOrderMarkAndTheFinalLineBreakFromAValue(@ForAll String text) {
     String value = text.replace('\0', '\n');
 
     EtcdProperty property =

@@ -21,7 +21,7 @@ import org.springframework.core.env.PropertySource;
 class ParsedFoldersTest {
   @ParameterizedTest
   @ValueSource(strings = {"%s", "%s\n", "%s\r\n", "\uFEFF%s", "\uFEFF%s\r\n"})
-  void readsValuesAndFilesAsEditorsSaveThem(String saved) {
+  void acceptsAByteOrderMarkAndAFinalLineBreakInValuesAndFiles(String saved) {
     var source =
         parse(
             folder(
@@ -82,7 +82,7 @@ class ParsedFoldersTest {
     "audit.properties, 0",
     "rondo.etcd.registry.metadata.zone, 0"
   })
-  void warnsOfAFileThatBecomesOneProperty(String key, int warnings) {
+  void warnsIfAKeyLooksLikeAConfigFileButIsReadAsOneProperty(String key, int warnings) {
     ParsedFolders parsed = parse(folder(key, "a: b"));
 
     assertThat(valuesOf(parsed)).isEqualTo(Map.of(key, "a: b"));
@@ -102,7 +102,8 @@ class ParsedFoldersTest {
         "data | a: !!int secret | not valid YAML",
         "data.properties | a=\\usecret | not a valid properties file"
       })
-  void refusesAKeyByItsName(String key, String value, String reason) {
+  void rejectsAnUnparsableFileAndReportsItsKeyButNotItsValue(
+      String key, String value, String reason) {
     assertThatThrownBy(() -> parse(folder(key, value)))
         .hasMessageContainingAll("config/shop/" + key, "revision 7", reason)
         .hasMessageNotContaining("secret")
@@ -133,7 +134,7 @@ class ParsedFoldersTest {
   }
 
   @Test
-  void aMessageIsOneShortLineWhateverTheKey() {
+  void aWarningAboutALongMultilineKeyFitsOnOneShortLine() {
     assertThat(parse(folder("a\n".repeat(10_000), "1")).warnings().get(0))
         .hasLineCount(1)
         .hasSizeLessThan(400);

@@ -57,7 +57,7 @@ class DnsServerTest {
   }
 
   @Test
-  void answersWithWhatItWasGiven() throws IOException {
+  void answersWithTheConfiguredRecords() throws IOException {
     var records =
         new DnsRecords()
             .host("a.test", "127.0.0.1", "127.0.0.2")
@@ -89,7 +89,7 @@ class DnsServerTest {
   }
 
   @Test
-  void saysNothingWhileFrozen() throws IOException {
+  void doesNotRespondWhilePaused() throws IOException {
     try (var server = DnsServer.start(new DnsRecords().host("a.test", "127.0.0.1"))) {
       server.pause();
       assertThatThrownBy(() -> ask(server, "a.test", A, 500))

@@ -15,7 +15,7 @@ class EtcdBackendTest {
   }
 
   @Test
-  void namesTheVersionOfTheEtcdOnThePath() {
+  void reportsTheVersionOfTheEtcdOnThePath() {
     var etcd = EtcdBackend.processes().get(0);
 
     assertThat(etcd).hasToString("etcd " + etcd.version());
@@ -23,7 +23,7 @@ class EtcdBackendTest {
   }
 
   @Test
-  void complainsAboutAnExecutableThatIsMissing() {
+  void failsIfTheConfiguredExecutableIsMissing() {
     System.setProperty("etcd.bin", "/no/such/etcd");
 
     assertThatThrownBy(EtcdBackend::all)
@@ -40,7 +40,7 @@ class EtcdBackendTest {
   }
 
   @Test
-  void wantsTlsForCertificates() {
+  void clientAuthRequiresTls() {
     var builder = EtcdBackend.processes().get(0).cluster().clientAuth();
 
     assertThatThrownBy(builder::start).hasMessage("certificates need tls(...)");

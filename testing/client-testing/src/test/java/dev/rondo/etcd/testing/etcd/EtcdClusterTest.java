@@ -141,7 +141,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void saysWhereTheLogsAreWhenItDoesNotStart() {
+  void reportsTheLogPathIfStartupFails() {
     var failure =
         catchThrowable(() -> backend.cluster().flag("--no-such-flag").start()).getMessage();
 
@@ -152,7 +152,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void leavesNothingBehind() {
+  void closeLeavesNoProcessesLogFilesOrProxyThreads() {
     var before = ProcessHandle.current().descendants().toList();
     var cluster = backend.cluster().members(3).proxied().start();
     var logs = cluster.members().stream().map(EtcdMember::log).toList();

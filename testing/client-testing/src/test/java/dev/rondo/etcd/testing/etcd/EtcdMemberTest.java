@@ -23,7 +23,7 @@ class EtcdMemberTest {
   private final EtcdBackend backend = EtcdBackend.any();
 
   @Test
-  void answersClientsLate() {
+  void delayClientsDelaysResponses() {
     try (var cluster = backend.cluster().proxied().start()) {
       var member = cluster.member(0);
 
@@ -34,7 +34,7 @@ class EtcdMemberTest {
   }
 
   @Test
-  void readsLateOverASlowLinkToItsPeers() {
+  void delayPeersSlowsDownReadsAtAFollower() {
     try (var cluster = backend.cluster().members(3).partitionable().start()) {
       var follower = cluster.followers().get(0);
 

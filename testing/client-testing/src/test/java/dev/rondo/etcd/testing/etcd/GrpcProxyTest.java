@@ -78,7 +78,7 @@ class GrpcProxyTest {
   }
 
   @Test
-  void saysWhereTheLogIsIfItDoesNotStart() {
+  void reportsTheLogPathIfStartupFails() {
     try (var cluster = EtcdBackend.processes().get(0).cluster().start()) {
       assertThatThrownBy(() -> GrpcProxy.start(cluster, List.of(), "--no-such-flag"))
           .isInstanceOf(IllegalStateException.class)

@@ -31,7 +31,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void losesTheLeaderWhenWhatItSendsIsDropped() {
+  void electsAnotherLeaderWhenTheLeadersOutgoingTrafficIsDropped() {
     try (var cluster = EtcdBackend.any().cluster().members(3).partitionable().start()) {
       var old = cluster.leader();
 
@@ -48,7 +48,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void delaysWhatAMemberSends() {
+  void delaysOutgoingPeerTraffic() {
     try (var certificates = Certificates.create();
         var cluster =
             EtcdBackend.any().cluster().members(3).tls(certificates).partitionable().start()) {

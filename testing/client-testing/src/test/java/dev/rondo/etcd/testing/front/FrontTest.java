@@ -70,7 +70,7 @@ class FrontTest {
   }
 
   @Test
-  void haproxyCanTakeTheMembersInTurn() throws IOException {
+  void haproxyCanBalanceRoundRobin() throws IOException {
     try (var front = Haproxy.start(cluster, options -> options.roundRobin().healthChecks())) {
       assertThat(members(front, 4, 1)).hasSameElementsAs(ids);
     }
@@ -105,7 +105,7 @@ class FrontTest {
   }
 
   @Test
-  void aFrontThatDoesNotStartSaysWhy() {
+  void aGatewayThatFailsToStartReportsTheCause() {
     assertThatThrownBy(() -> EtcdGateway.start(cluster, "--no-such-flag"))
         .hasMessageStartingWith("etcd-gateway has ended: ")
         .hasMessageContaining("--no-such-flag");
@@ -119,7 +119,7 @@ class FrontTest {
   }
 
   @Test
-  void theNameHasAnAddressForEachMember() throws IOException {
+  void theDnsNameHasAnAddressForEachMember() throws IOException {
     try (var front = DnsName.start(cluster)) {
       Set<Long> seen = new HashSet<>();
       for (String address : addresses(front)) {
@@ -131,7 +131,7 @@ class FrontTest {
   }
 
   @Test
-  void anAddressCanLeaveDnsAndReturn() throws IOException {
+  void anAddressCanBeRemovedFromDnsAndAddedAgain() throws IOException {
     try (var front = DnsName.start(cluster)) {
       front.remove(cluster.member(1));
       assertThat(addresses(front)).containsExactlyInAnyOrder("127.0.0.1", "127.0.0.3");

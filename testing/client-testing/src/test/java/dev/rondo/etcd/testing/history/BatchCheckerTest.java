@@ -86,7 +86,7 @@ class BatchCheckerTest {
   }
 
   @Test
-  void refusesAnUnknownWriteInARevisionThatIsOlderThanIt() {
+  void refusesAnUnknownWriteInARevisionThatExistedBeforeTheWriteBegan() {
     did(0, 1, Operation.put("a", "1"), 2, WROTE);
     unknown(2, Operation.put("b", "1"));
     watched(A1, B1);
@@ -104,7 +104,7 @@ class BatchCheckerTest {
   }
 
   @Test
-  void refusesWritesWithThePreviousStateInOneRevision() {
+  void refusesASharedRevisionOfPutsThatReturnThePreviousValue() {
     did(0, 9, new Operation.Put("a", "1", true), 2, WROTE);
     did(0, 9, new Operation.Put("b", "1", true), 2, WROTE);
     watched(A1, B1);
@@ -133,7 +133,7 @@ class BatchCheckerTest {
   }
 
   @Test
-  void refusesAWriteInABatchThatWasSaidNotToBeApplied() {
+  void refusesAnAppliedWriteThatWasReportedAsNotApplied() {
     did(0, 9, Operation.put("a", "1"), 2, WROTE);
     ended(0, 1, Operation.put("b", "1"), new OperationOutcome.NotApplied());
     watched(A1, B1);

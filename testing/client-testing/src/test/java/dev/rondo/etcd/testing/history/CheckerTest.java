@@ -29,7 +29,7 @@ class CheckerTest {
   }
 
   @Test
-  void refusesAReadThatGoesBackBehindAnother() {
+  void refusesAReadOfAnOlderRevisionThanAnEarlierRead() {
     did(0, 9, Operation.put("a", "1"), 2, wrote());
     did(1, 2, Operation.get("a"), 2, found(A1));
     did(3, 4, Operation.get("a"), 1, found());
@@ -52,7 +52,7 @@ class CheckerTest {
   }
 
   @Test
-  void refusesASerializableReadOfAStateThatNeverWas() {
+  void refusesASerializableReadOfAStateThatNeverExisted() {
     did(0, 1, txn(Operation.put("a", "1"), Operation.put("b", "1")), 2, did(wrote(), wrote()));
     did(2, 3, Operation.put("a", "2"), 3, wrote());
     did(4, 5, new Operation.Get(ALL, true), 2, found(A2, B1));
@@ -65,7 +65,7 @@ class CheckerTest {
   }
 
   @Test
-  void refusesASerializableReadOfWhatIsNotWrittenYet() {
+  void refusesASerializableReadOfAFutureWrite() {
     did(0, 1, Operation.put("a", "1"), 2, wrote());
     did(2, 3, new Operation.Get(ALL, true), 3, found(A2));
     did(4, 5, Operation.put("a", "2"), 3, wrote());
@@ -78,7 +78,7 @@ class CheckerTest {
   }
 
   @Test
-  void refusesATxnSeenInHalves() {
+  void refusesAPartiallyVisibleTxn() {
     did(0, 1, txn(Operation.put("a", "1"), Operation.put("b", "1")), 2, did(wrote(), wrote()));
     did(2, 3, new Operation.Get(ALL, false), 2, found(A1));
 
@@ -125,7 +125,7 @@ class CheckerTest {
   }
 
   @Test
-  void refusesADeleteThatCountsWhatWasNotThere() {
+  void refusesADeleteThatCountsANonexistentKey() {
     did(0, 1, Operation.delete("a"), 2, new Result.Delete(1, List.of()));
 
     assertThat(explanation())
@@ -170,7 +170,7 @@ class CheckerTest {
   }
 
   @Test
-  void acceptsAnUnknownWriteLongAfterItsEnd() {
+  void acceptsAnUnknownWriteThatIsAppliedLongAfterItsCallEnded() {
     unknown(0, 1, Operation.put("a", "1"));
     did(2, 3, Operation.get("a"), 1, found());
     did(4, 5, Operation.get("a"), 2, found(A1));
@@ -246,7 +246,7 @@ class CheckerTest {
   }
 
   @Test
-  void choosesAmongUnknownWritesByWhatIsSeenLater() {
+  void usesLaterReadsToDecideWhichUnknownWriteWasApplied() {
     did(0, 1, txn(Operation.put("a", "1"), Operation.put("b", "1")), 2, did(wrote(), wrote()));
     unknown(2, 3, Operation.put("a", "5"));
     unknown(2, 3, Operation.put("b", "5"));
@@ -261,7 +261,7 @@ class CheckerTest {
   }
 
   @Test
-  void saysSoWhenThereAreTooManyPossibilities() {
+  void isUndecidedWhenThereAreTooManyPossibilities() {
     for (int i = 0; i < 14; i++) {
       unknown(0, 1, Operation.put("k" + i, "1"));
     }

@@ -18,7 +18,7 @@ class HistoryTest {
   private final History history = new History();
 
   @Test
-  void stampsOperationsWithTimesOfWhichOneAfterAnotherNeverOverlaps() {
+  void consecutiveOperationsGetTimestampsThatDoNotOverlap() {
     history.begin(Operation.put("a", "1")).answered(WRITTEN);
     history.begin(Operation.get("a")).answered(NOTHING);
 
@@ -30,7 +30,7 @@ class HistoryTest {
   }
 
   @Test
-  void saysThatItCannotTellWhereTooManyOutcomesAreUnknown() {
+  void requireLinearizableFailsAsUndecidedIfTooManyOutcomesAreUnknown() {
     for (int i = 0; i < 14; i++) {
       history.begin(Operation.put("k" + i, "1")).unknown();
     }
@@ -46,7 +46,7 @@ class HistoryTest {
   }
 
   @Test
-  void takesACallThatNeverEndedAsUnknown() {
+  void treatsAnUnfinishedCallAsAnUnknownOutcome() {
     history.begin("lost", Operation.put("a", "1"));
     history.begin(Operation.get("a")).answered(NOTHING);
     history
@@ -57,7 +57,7 @@ class HistoryTest {
   }
 
   @Test
-  void takesCallsInTheOrderOfTheirBeginHoweverLateTheirThreadsNoteThem() {
+  void ordersCallsByStartTimeEvenIfTheyAreRecordedOutOfOrder() {
     var times = new ArrayDeque<>(List.of(0L, 9L, 1L, 2L, 3L));
     var deleted = new History(new Baseline(2, List.of(A1)), times::remove);
 
@@ -69,7 +69,7 @@ class HistoryTest {
   }
 
   @Test
-  void beginsWithWhatTheClusterHolds() {
+  void canStartFromExistingKeysAtAGivenRevision() {
     var later = History.from(7, List.of(A1));
     later.begin(Operation.get("a")).answered(new OperationResponse(7, new Result.Get(List.of(A1))));
     later
@@ -80,7 +80,7 @@ class HistoryTest {
   }
 
   @Test
-  void refusesToBeginWithWhatIsLater() {
+  void rejectsAnInitialKeyThatIsNewerThanTheInitialRevision() {
     assertThatThrownBy(() -> History.from(1, List.of(A1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
@@ -89,7 +89,7 @@ class HistoryTest {
   }
 
   @Test
-  void endsACallOnce() {
+  void rejectsASecondOutcomeForTheSameCall() {
     var openOperation = history.begin(Operation.put("a", "1"));
     openOperation.unknown();
 
@@ -99,7 +99,7 @@ class HistoryTest {
   }
 
   @Test
-  void refusesAnAnswerToAnotherQuestion() {
+  void rejectsAResponseForADifferentOperationType() {
     var openOperation = history.begin(Operation.put("a", "1"));
 
     assertThatThrownBy(() -> openOperation.answered(NOTHING))
@@ -134,7 +134,7 @@ class HistoryTest {
   }
 
   @Test
-  void exactlyTheRevisionsOfOtherKeysHaveNoWrite() {
+  void aRevisionNeedsARecordedWriteIfAndOnlyIfItDidNotChangeOtherKeys() {
     history.begin(Operation.put("a", "1")).answered(new OperationResponse(4, WRITTEN.result()));
 
     history.changedOtherKeys(2);

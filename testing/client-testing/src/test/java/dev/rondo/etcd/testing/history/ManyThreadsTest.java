@@ -28,7 +28,7 @@ class ManyThreadsTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0, 0.05})
-  void acceptsWhatThreadsSawOfACorrectServer(double trouble) throws Exception {
+  void acceptsAMultithreadedHistoryOfACorrectServer(double trouble) throws Exception {
     run(trouble);
 
     assertThat(history.check()).isEqualTo(new Verdict.Linearizable());

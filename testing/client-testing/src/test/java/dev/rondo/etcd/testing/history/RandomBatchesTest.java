@@ -14,7 +14,7 @@ class RandomBatchesTest {
   private static final int SEEDS = 5;
 
   @Test
-  void acceptsTheBatchesOfACorrectServerOnlyIfAsked() {
+  void onlyTheBatchedCheckAcceptsTheBatchesOfACorrectServer() {
     for (int seed = 0; seed < 40; seed++) {
       var run = new BatchedRounds(seed, 100, seed / 200.0, null);
 

@@ -20,7 +20,7 @@ class SkipReporterTest {
   @TempDir private Path reports;
 
   @Test
-  void aTestWithoutArgumentsIsSkippedUntilItHasSome() {
+  void reportsAParameterizedTestAsSkippedOnlyWhileItHasNoArguments() {
     Path report = reports.resolve("TEST-" + OnEachServer.class.getName() + "-works.xml");
 
     runOn(List.of());

@@ -14,7 +14,7 @@ class FigureTest {
 
   @Test
   @Measured
-  void aTimedRunAllowsAHalfMoreThanTheGoal() {
+  void aTimedRunAllowsFiftyPercentMoreThanTheGoal() {
     try (var timed = SystemProperty.set("rondo.timed", "true")) {
       figure.check(ofMillis(300));
 
@@ -26,7 +26,7 @@ class FigureTest {
 
   @Test
   @Measured
-  void otherRunsAssertNoTime() {
+  void anUntimedRunDoesNotEnforceTheGoal() {
     try (var timed = SystemProperty.set("rondo.timed", "false")) {
       assertThatNoException().isThrownBy(() -> figure.check(ofMillis(9_500)));
       assertThat(Timed.limit(ofMillis(200))).isEqualTo(PATIENCE);
@@ -34,7 +34,7 @@ class FigureTest {
   }
 
   @Test
-  void aTestThatTheTimedRunWouldMissFailsEverywhere() {
+  void checkFailsInATestWithoutTheMeasuredAnnotation() {
     assertThatThrownBy(() -> figure.check(ofMillis(1))).hasMessageContaining("@Measured");
   }
 }

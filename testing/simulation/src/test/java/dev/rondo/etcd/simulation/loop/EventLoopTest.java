@@ -21,7 +21,7 @@ class EventLoopTest {
   }
 
   @Test
-  void aMessageDoesNotOvertakeOneThatIsLate() {
+  void aMessageDoesNotOvertakeAnEarlierDelayedMessage() {
     lane.send(SECOND, () -> done.add("late"));
     lane.send(Duration.ZERO, () -> done.add("next"));
 
@@ -31,7 +31,7 @@ class EventLoopTest {
   }
 
   @Test
-  void aStalledLaneGoesOnInItsOrder() {
+  void aStalledLaneResumesItsTasksInOrder() {
     isStalled = true;
     lane.execute(() -> done.add("first"));
     lane.execute(() -> done.add("second"));

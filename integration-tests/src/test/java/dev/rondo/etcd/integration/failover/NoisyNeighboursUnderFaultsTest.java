@@ -44,7 +44,7 @@ import org.junit.jupiter.params.Parameter;
 @WithFaultRig
 @Timeout(300)
 @FullRun.Lengthy
-class NeighboursUnderFaultsTest {
+class NoisyNeighboursUnderFaultsTest {
   private static final Duration TTL = ofSeconds(20);
   private static final Duration LONG_WAIT = ofSeconds(40);
   private static final int STREAMS = 20;
@@ -61,7 +61,7 @@ class NeighboursUnderFaultsTest {
   }
 
   @Test
-  void besideSpoiltLeasesDeniedWatchesTooManyCallsAndALearner() {
+  void healthyTrafficIsUnaffectedByFailingLeasesDeniedWatchesOverloadAndALearner() {
     rig.requireAmong(EtcdBackend.processes());
     var limited = rig.members().partitionable().flag("--max-concurrent-streams=" + STREAMS);
     Guarded guarded = Guarded.guard(rig.start(limited.flag("--bcrypt-cost=4")));
@@ -92,7 +92,7 @@ class NeighboursUnderFaultsTest {
   }
 
   @Test
-  void besideNewWatchesThroughAProxy() {
+  void healthyTrafficIsUnaffectedByNewWatchesThroughAGrpcProxy() {
     rig.requireAmong(EtcdBackend.processes());
     try (GrpcProxy proxy = GrpcProxy.start(rig.start(PARTITIONABLE));
         Etcd etcd = Etcd.builder().endpoints(proxy.endpoint()).build()) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Slow
 @FullRun.Heavy
-class NoRoomTest {
+class FullDiskAndHeapTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
   /** Just over half a region of the G1 collector, which wastes the most. */
@@ -33,7 +33,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(strings = {".journal", ".tmp"})
-  void aFullDiskEndsAllMembersAndLosesNothing(String suffix) {
+  void aFullDiskStopsAllMembersAndLosesNoAcknowledgedWrite(String suffix) {
     var disk = new ForgetfulDisk();
     var writes = new AcknowledgedWrites();
     var failures = new CopyOnWriteArrayList<IllegalStateException>();
@@ -81,7 +81,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void aQuotaFromTheHeapIsReachedBeforeTheHeapIsFull(int members) throws IOException {
+  void theDefaultQuotaIsReachedBeforeTheHeapIsFull(int members) throws IOException {
     for (int start = 0; start < 2; start++) { // the same heap also opens the full directory
       try (var process = new ClusterProcess(home, "members=" + members, "dataDir=data");
           var client = CompanionClient.of(process.endpoints().get(0))) {
@@ -95,7 +95,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void aFullHeapEndsAllMembers(int members) throws IOException {
+  void aFullHeapStopsAllMembers(int members) throws IOException {
     try (var process = new ClusterProcess(home, "members=" + members, "quota=" + (1L << 30));
         var client = CompanionClient.of(process.endpoints().get(0))) {
       await().atMost(LONG_WAIT).until(() -> fill(client).getCode() == Status.Code.UNAVAILABLE);

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests a follower that responds or applies late. The simulation checks the times. */
 @WithFaultRig
 @Timeout(180)
-class LateMemberTest {
+class SlowOrLaggingMemberTest {
   @Parameter
   @AutoClose("reset")
   FaultRig rig;

@@ -35,14 +35,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 @Timeout(120)
-class GuardedMembersTest {
+class AuthEnabledMembersTest {
   private static final int WRITES = 30;
 
   private final EtcdBackend backend;
   private final Guarded guarded;
   private final EtcdCluster cluster;
 
-  GuardedMembersTest(SharedGuarded shared) {
+  AuthEnabledMembersTest(SharedGuarded shared) {
     this.backend = shared.backend();
     this.guarded = shared.guarded();
     this.cluster = guarded.cluster;
@@ -114,7 +114,7 @@ class GuardedMembersTest {
   }
 
   @Test
-  void writesOfAUserGoToTheLeaderWhereUsersAreToldWhoThatIs() {
+  void nonRootWritesGoToTheLeaderIfTheEtcdVersionRevealsTheLeader() {
     try (Etcd alice = alice().policy(PickPolicy.LEADER_FIRST).build()) {
       await().until(() -> AllConnected.of(alice.connection()));
       alice.kv().put("a/key", "value");
@@ -129,7 +129,7 @@ class GuardedMembersTest {
   }
 
   @Test
-  void membersAreKnownBeforeAnybodyLoggedIn() {
+  void memberIdsAreKnownBeforeTheFirstCall() {
     try (Etcd alice = alice().build()) {
       await().until(() -> AllConnected.of(alice.connection()));
 
@@ -140,7 +140,7 @@ class GuardedMembersTest {
   }
 
   @Test
-  void aMemberOfAnotherClusterTakesNoPart() {
+  void rejectsAMemberOfAnotherCluster() {
     try (Guarded other = Guarded.start(backend);
         Etcd alice = alice().build()) {
       alice.kv().put("a/key", "value");
@@ -170,7 +170,7 @@ class GuardedMembersTest {
   }
 
   @Test
-  void aLearnerIsAskedNothingThatItRefuses() {
+  void detectsALearnerAndSendsWritesOnlyToTheVoter() {
     try (Guarded one = Guarded.start(backend);
         Etcd root = one.root()) {
       String peerUrl = one.cluster.newPeerUrl();

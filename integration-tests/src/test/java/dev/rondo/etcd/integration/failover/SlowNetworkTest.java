@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @WithFaultRig
 @Timeout(300)
 @FullRun.Scenarios
-class SlowLineTest {
+class SlowNetworkTest {
   private static final int MEGABYTE = 1_000_000;
 
   private static final int MEGABIT = MEGABYTE / 8;
@@ -41,7 +41,7 @@ class SlowLineTest {
   /** The rest of the responses fills each line for six seconds, and gRPC drops it unseen. */
   @ParameterizedTest(name = "over TLS: {0}")
   @ValueSource(booleans = {false, true})
-  void aWriteSucceedsBehindResponsesThatWereGivenUp(boolean hasTls) {
+  void aWriteSucceedsWhileResponsesToTimedOutReadsSaturateTheLink(boolean hasTls) {
     if (hasTls) {
       rig.start(PROXIED, TLS);
     } else {
@@ -60,7 +60,7 @@ class SlowLineTest {
   }
 
   @Test
-  void whatTakesLongToArriveArrivesAndNoMemberIsTakenForSilent() {
+  void slowLargeTransfersCompleteWithoutDisconnectsOrRetries() {
     rig.start(PROXIED);
     try (Etcd writer = rig.connect()) {
       for (int i = 0; i < 5; i++) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 @FullRun.Heavy
 @Measured
-class CrowdTest {
+class ManyWaitingCallersTest {
   private static final int CALLERS = 10_000;
   private static final Duration DOWN = Lengths.of(Duration.ofSeconds(6), Duration.ofSeconds(20));
 
@@ -62,7 +62,7 @@ class CrowdTest {
   }
 
   @Test
-  void allAreServedSoonAfterItIsBackAndCostLittleMeanwhile() {
+  void waitingCallersUseFewResourcesDuringAnOutageAndAreServedSoonAfterIt() {
     try (EtcdCluster healthy = backend.cluster().members(3).proxied().start();
         Connection connection = Connection.builder().endpoints(healthy.endpoints()).build()) {
       crowd(clientOf(connection)).join(); // warms up the JVM
@@ -81,7 +81,9 @@ class CrowdTest {
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
       AsyncKvClient kv = clientOf(connection);
       cluster.members().forEach(EtcdMember::kill);
-      await().until(() -> connection.endpoints().stream().noneMatch(CrowdTest::isConnected));
+      await()
+          .until(
+              () -> connection.endpoints().stream().noneMatch(ManyWaitingCallersTest::isConnected));
       long memoryBefore = usedMemory();
 
       CompletableFuture<Void> crowd = crowd(kv);
