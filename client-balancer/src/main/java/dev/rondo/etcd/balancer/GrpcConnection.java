@@ -133,7 +133,8 @@ final class GrpcConnection
                 new HostLookup(dns),
                 this::runBlocking,
                 scheduler,
-                new ProbeCredentials(this::tokens, () -> credentials.bundle().mayShowCertificate()),
+                new ProbeCredentials(
+                    this::tokens, () -> credentials.bundle().mayPresentCertificate()),
                 source.allowsNewCluster()),
             source.fixed());
     RestoreDetector store = channel.cluster().store();

@@ -21,7 +21,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
@@ -195,8 +195,8 @@ class LoggedInCallsTest {
     assertThat(failure.code()).isEqualTo(code);
     assertThat(failure).isExactlyInstanceOf(EtcdException.class).hasMessageContaining(text);
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
-    assertThat(failure.attempts()).isEqualTo(1 + TokenRefusal.MAX_TOKEN_RENEWALS);
-    assertThat(servers.logins()).isEqualTo(1 + TokenRefusal.MAX_TOKEN_RENEWALS);
+    assertThat(failure.attempts()).isEqualTo(1 + TokenRejection.MAX_TOKEN_RENEWALS);
+    assertThat(servers.logins()).isEqualTo(1 + TokenRejection.MAX_TOKEN_RENEWALS);
   }
 
   @ParameterizedTest

@@ -194,9 +194,9 @@ class LoggedInStreamsTest {
   void aTokenThatIsRefusedInAMessageIsRenewedForTheNextStream() {
     var stream = working(heard);
 
-    stream.tokenRefused(Code.AUTH_OLD_REVISION);
+    stream.tokenRejected(Code.AUTH_OLD_REVISION);
     working(new Heard());
-    stream.tokenRefused(Code.AUTH_OLD_REVISION); // too late: this is the old token
+    stream.tokenRejected(Code.AUTH_OLD_REVISION); // too late: this is the old token
     working(new Heard());
 
     assertThat(servers.logins()).isEqualTo(2);

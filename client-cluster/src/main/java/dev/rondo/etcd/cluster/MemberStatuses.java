@@ -61,7 +61,7 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
   List<MemberId> membersWithCorruptAlarm() {
     return responses.values().stream()
         .map(status -> StatusAlarms.of(status.errors()))
-        .flatMap(alarms -> StatusAlarms.accusedMembers(alarms).stream())
+        .flatMap(alarms -> StatusAlarms.membersWithCorruptAlarm(alarms).stream())
         .distinct()
         .toList();
   }
@@ -83,7 +83,7 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
     List<Member> silent = voters.stream().filter(voter -> of(voter).isEmpty()).toList();
     int quorum = voters.size() / 2 + 1;
     if (voters.size() - silent.size() < quorum) {
-      throw Refusals.of(
+      throw MembershipErrors.of(
           Code.UNHEALTHY,
           operation,
           "the cluster would lose its quorum, which is "
@@ -91,7 +91,7 @@ record MemberStatuses(List<Member> members, Map<MemberId, MemberStatus> response
               + " of "
               + voters.size()
               + " members, because there is no response from "
-              + silent.stream().map(Refusals::name).collect(Collectors.joining(", "))
+              + silent.stream().map(MembershipErrors::name).collect(Collectors.joining(", "))
               + ". Check that all members are running and reachable from this client");
     }
   }

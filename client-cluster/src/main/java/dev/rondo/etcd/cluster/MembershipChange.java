@@ -47,7 +47,7 @@ final class MembershipChange implements AutoCloseable {
   private final Scheduler scheduler;
   private final MembershipHistory history;
   private final MemberConnection connection;
-  private final CorruptLeader corruptLeader;
+  private final CorruptLeaderCheck corruptLeader;
   private final VoteCheck votes;
   private final Consumer<? super MembershipEvent> listener;
   private final MembershipSteps steps = new MembershipSteps(this::notify);
@@ -70,7 +70,7 @@ final class MembershipChange implements AutoCloseable {
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
     this.connection = new MemberConnection(connector, history);
-    this.corruptLeader = new CorruptLeader(calls, new MemberConnection(connector, history));
+    this.corruptLeader = new CorruptLeaderCheck(calls, new MemberConnection(connector, history));
     this.votes = new VoteCheck(connection, history);
     this.listener = listener;
   }
@@ -185,7 +185,7 @@ final class MembershipChange implements AutoCloseable {
           "peerUrl must be the URL of a new server, but "
               + peerUrl
               + " belongs to a voting member ("
-              + Refusals.name(joining)
+              + MembershipErrors.name(joining)
               + "), so the replacement would only shrink the cluster. If an interrupted"
               + " replacement has promoted that member, finish the replacement with remove(old)");
     }
@@ -241,7 +241,7 @@ final class MembershipChange implements AutoCloseable {
       String learners =
           members.stream()
               .filter(Member::isLearner)
-              .map(learner -> Refusals.name(learner) + " (ID " + learner.id() + ")")
+              .map(learner -> MembershipErrors.name(learner) + " (ID " + learner.id() + ")")
               .collect(Collectors.joining(", "));
       if (e.code() != Code.TOO_MANY_LEARNERS || learners.isEmpty()) {
         throw e;
@@ -259,7 +259,7 @@ final class MembershipChange implements AutoCloseable {
   private void promote(Member learner, List<Member> members) {
     MemberStatuses statuses = connection.statuses(members);
     MemberStatus own =
-        statuses.of(learner).orElseThrow(() -> Refusals.unavailable(PROMOTE, learner));
+        statuses.of(learner).orElseThrow(() -> MembershipErrors.unavailable(PROMOTE, learner));
     notify(
         new MembershipEvent.CatchingUp(learner, own.raftAppliedIndex(), statuses.committedIndex()));
     statuses.requireQuorum(PROMOTE, member -> isVoter(member) || member.equals(learner));

@@ -46,10 +46,10 @@ final class VoteCheck {
     Optional<MemberStatus> own = statuses.of(member);
     boolean isLeader = statuses.leader().equals(member.id());
     if (own.isEmpty() && !mayBeRunning(member, isLeader)) {
-      throw Refusals.unavailable(operation, member);
+      throw MembershipErrors.unavailable(operation, member);
     }
     if (own.filter(MemberStatus::isLearner).isPresent()) {
-      throw Refusals.of(
+      throw MembershipErrors.of(
           Code.LEARNER_NOT_READY,
           operation,
           member.name()
@@ -71,7 +71,7 @@ final class VoteCheck {
    */
   void checkResult(String operation, Member member, List<Member> members) {
     if (!member.isStarted()) {
-      throw Refusals.unavailable(operation, member);
+      throw MembershipErrors.unavailable(operation, member);
     }
     if (history.isProvenVoter(member.id())) {
       return;

@@ -7,7 +7,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.lease.stream.LeaderTrial;
 import dev.rondo.etcd.lease.stream.ParallelStreams;
 import dev.rondo.etcd.lease.stream.RenewalStream;
@@ -300,7 +300,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   private static boolean mayConcernOneLease(Code code) {
     return switch (code.category()) {
       case RETRY_LATER, CANCELLED -> false;
-      default -> !TokenRefusal.isTokenRefused(code);
+      default -> !TokenRejection.isTokenRejected(code);
     };
   }
 

@@ -220,7 +220,9 @@ final class AttemptSender<Q, R> {
    * response, but it can stand in for a watch heartbeat, so its revision must be recorded.
    */
   void discarded(R response) {
-    calls.history().observe(startPosition, rpc.header().apply(response), /* isOfQuorum= */ false);
+    calls
+        .history()
+        .observe(startPosition, rpc.header().apply(response), /* isQuorumConfirmed= */ false);
   }
 
   /** Records the failure of the attempt in flight. Recording it again changes nothing. */
@@ -304,7 +306,7 @@ final class AttemptSender<Q, R> {
   private void refused(MemberKey member, Code code) {
     calls.context().channel().refused(member, code);
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER
-        && calls.context().reachability().isConnectedBeyond(Set.of(member))) {
+        && calls.context().reachability().isConnectedToMemberOtherThan(Set.of(member))) {
       int counted = attempts;
       attempts = counted - 1; // an attempt at a learner does not count
     }

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
@@ -69,7 +69,7 @@ final class AuthenticatedSender<R> {
   }
 
   private void sendWith(Token token, Set<MemberKey> avoided, AttemptCallback<R> callback) {
-    if (renewals.wasNewTokenRefused()) {
+    if (renewals.wasNewTokenRejected()) {
       sender.recordTimeLeft();
     }
     SentToken sent = new SentToken(calls, token);
@@ -77,7 +77,7 @@ final class AuthenticatedSender<R> {
         avoided,
         token,
         (response, failure) -> {
-          if (failure == null || !TokenRefusal.isTokenRefused(failure.code())) {
+          if (failure == null || !TokenRejection.isTokenRejected(failure.code())) {
             callback.ended(response, failure);
           } else if (sent.refused(failure.member(), failure.code(), /* backsOff= */ true)) {
             callback.ended(null, failure.asUnknownToken());
@@ -94,7 +94,7 @@ final class AuthenticatedSender<R> {
       return;
     }
     sender.ended(refusal, WriteOutcome.NOT_APPLIED);
-    if (renewals.wasNewTokenRefused()) { // keep as the reason to report if the call times out
+    if (renewals.wasNewTokenRejected()) { // keep as the reason to report if the call times out
       sender.update(failures -> failures.withRetryAfter(refusal));
     }
     sender.announceRetry(refusal);
@@ -109,9 +109,9 @@ final class AuthenticatedSender<R> {
     }
     String late = "not logged in within " + DurationText.of(calls.settings().callersTimeout());
     AttemptFailure before = sender.failures().last();
-    return renewals.wasNewTokenRefused()
+    return renewals.wasNewTokenRejected()
             && before != null
-            && TokenRefusal.isTokenRefused(before.code())
+            && TokenRejection.isTokenRejected(before.code())
         ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
         : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, calls.withReason(late, null));
   }

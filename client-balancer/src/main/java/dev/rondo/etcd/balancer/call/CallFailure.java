@@ -11,7 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.transport.Pin;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -210,7 +210,7 @@ record CallFailure(
    * the advice for its code.
    */
   EtcdException exception(AttemptFailure ended, Code code, String detail) {
-    if (isCutShort && TokenRefusal.isTokenRefused(code) && calls.hasAcceptedPassword()) {
+    if (isCutShort && TokenRejection.isTokenRejected(code) && calls.hasAcceptedPassword()) {
       return exception(
           ended,
           Code.UNAVAILABLE,

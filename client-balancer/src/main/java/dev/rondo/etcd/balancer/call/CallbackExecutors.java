@@ -37,7 +37,7 @@ public final class CallbackExecutors {
    */
   public Executor guard(Executor application) {
     Executor submitter = new SerialExecutor(scheduler.callbacks());
-    return task -> submitter.execute(() -> new HandedOver(task).start(application));
+    return task -> submitter.execute(() -> new RunOnceTask(task).start(application));
   }
 
   private void checkLater() {
@@ -80,13 +80,13 @@ public final class CallbackExecutors {
   }
 
   /** A task that runs exactly once, whatever the application's executor does with it. */
-  private final class HandedOver extends AtomicBoolean implements Runnable {
+  private final class RunOnceTask extends AtomicBoolean implements Runnable {
     private static final long serialVersionUID = 1L;
 
     private final transient Runnable task;
     private transient volatile @Nullable Thread submittingThread;
 
-    HandedOver(Runnable task) {
+    RunOnceTask(Runnable task) {
       this.task = task;
     }
 

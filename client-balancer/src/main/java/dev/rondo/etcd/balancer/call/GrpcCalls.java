@@ -17,7 +17,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -277,7 +277,7 @@ public record GrpcCalls(
   @Override
   public int maxTokenRenewals() {
     Token token = currentToken();
-    int least = token != null && token.isYoung() ? TokenRefusal.MAX_TOKEN_RENEWALS : 0;
+    int least = token != null && token.isYoung() ? TokenRejection.MAX_TOKEN_RENEWALS : 0;
     return tokens == null ? 0 : Math.max(tokens.maxRenewals(), least);
   }
 

@@ -12,7 +12,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
@@ -353,7 +353,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
-  public void tokenRefused(Code code) {
+  public void tokenRejected(Code code) {
     SentToken sent = token;
     if (sent != null) {
       sent.refused(attempt.member(), code, /* backsOff= */ !isDownload());
@@ -393,13 +393,13 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private boolean isRotation(Code code) {
     return !isDownload()
         && code.category() == Code.Category.RETRY_LATER
-        && !TokenRefusal.isTokenRefused(code);
+        && !TokenRejection.isTokenRejected(code);
   }
 
   private EtcdException exception(AttemptFailure failure) {
-    if (TokenRefusal.isTokenRefused(failure.code())) {
+    if (TokenRejection.isTokenRejected(failure.code())) {
       // Handle the rejected token before notifying the listener, which may open another stream.
-      tokenRefused(failure.code());
+      tokenRejected(failure.code());
     }
     MemberKey member = failure.member();
     if (member != null) {

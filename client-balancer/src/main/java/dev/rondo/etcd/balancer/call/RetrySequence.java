@@ -71,7 +71,7 @@ final class RetrySequence<R> {
       context
           .events()
           .accept(new ConnectionEvent.Rotated(rpc.operation(), member.endpoint(), failure.code()));
-      if (isNew && context.reachability().isConnectedBeyond(visited)) {
+      if (isNew && context.reachability().isConnectedToMemberOtherThan(visited)) {
         return Duration.ZERO;
       }
     }

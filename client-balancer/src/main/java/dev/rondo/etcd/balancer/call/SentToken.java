@@ -39,7 +39,7 @@ final class SentToken {
   boolean refused(@Nullable MemberKey member, Code code, boolean backsOff) {
     TokenSource tokens = Objects.requireNonNull(calls.tokens());
     if (member != null && code == Code.INVALID_AUTH_TOKEN) {
-      boolean mayBeValidElsewhere = token.refusedBy(member);
+      boolean mayBeValidElsewhere = token.rejectedBy(member);
       if (backsOff && token.isYoung()) {
         return true;
       }
@@ -57,6 +57,6 @@ final class SentToken {
 
   private boolean hasOtherMember() {
     return calls.pinned() == null
-        && calls.context().channel().hasUsableMemberBeyond(token.avoided());
+        && calls.context().channel().hasUsableMemberOtherThan(token.avoided());
   }
 }

@@ -360,8 +360,8 @@ final class EndpointBalancer extends LoadBalancer {
     return members().map(ConnectedMember::key).toList();
   }
 
-  /** See {@link EndpointChannel#hasUsableMemberBeyond}. May be called on any thread. */
-  boolean hasUsableMemberBeyond(Set<MemberKey> avoided) {
+  /** See {@link EndpointChannel#hasUsableMemberOtherThan}. May be called on any thread. */
+  boolean hasUsableMemberOtherThan(Set<MemberKey> avoided) {
     return members()
         .anyMatch(
             member ->

@@ -147,8 +147,8 @@ public final class EndpointChannel {
    * Returns whether a member outside {@code avoided} is connected and usable. A member with the
    * verdict {@code BEHIND}, {@code ISOLATED} or {@code SILENT} does not count as usable.
    */
-  public boolean hasUsableMemberBeyond(Set<MemberKey> avoided) {
-    return keeper.current().read(balancer -> balancer.hasUsableMemberBeyond(avoided), false);
+  public boolean hasUsableMemberOtherThan(Set<MemberKey> avoided) {
+    return keeper.current().read(balancer -> balancer.hasUsableMemberOtherThan(avoided), false);
   }
 
   /** Returns whether there may be a second member to which a hedged read could be sent. */

@@ -41,7 +41,7 @@ public final class Reachability {
   }
 
   /** Returns whether any connected member is not in {@code visited}. */
-  public boolean isConnectedBeyond(Set<MemberKey> visited) {
+  public boolean isConnectedToMemberOtherThan(Set<MemberKey> visited) {
     return !visited.containsAll(channel.members());
   }
 

@@ -48,7 +48,7 @@ public final class AlarmMonitor {
    * until all clients avoid the member as slow.
    */
   private static final Comparator<ConnectedMember> POLL_PREFERENCE =
-      Comparator.comparing((ConnectedMember member) -> !member.monitored().isSoundVoter())
+      Comparator.comparing((ConnectedMember member) -> !member.monitored().isHealthyVoter())
           .thenComparingLong(AlarmMonitor::latestReadTime)
           .thenComparingLong(ConnectedMember::reportedAt);
 

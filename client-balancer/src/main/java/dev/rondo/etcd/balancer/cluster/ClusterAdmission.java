@@ -291,7 +291,7 @@ public final class ClusterAdmission {
    */
   private void recordOtherCluster(Endpoint endpoint, long otherClusterId) {
     if (connectors.values().stream().anyMatch(Connector::mayHaveLeader)) {
-      cluster.ledElsewhere(endpoint, otherClusterId);
+      cluster.recordForeignEndpoint(endpoint, otherClusterId);
     }
   }
 

@@ -304,7 +304,7 @@ public final class ConnectedMember
   }
 
   /** Sends the first probes on a new connection, after the member has been identified. */
-  public void greet() {
+  public void sendFirstProbes() {
     monitored.tokenCheck().introduce(hasLeaderInfo() && isVoter());
     probeWithToken();
     prober.status(); // measure latency again: class loading distorts a JVM's first probe

@@ -141,7 +141,7 @@ public final class KnownCluster {
    * Does nothing if the endpoint has ever led to the client's cluster, because its host may just be
    * the first to have been restored from a backup.
    */
-  synchronized void ledElsewhere(Endpoint endpoint, long clusterId) {
+  synchronized void recordForeignEndpoint(Endpoint endpoint, long clusterId) {
     if (hasNeverLedHere(endpoint)) {
       alwaysForeign.add(endpoint);
       if (foreignIds.size() < MAX_FOREIGN_IDS) {
@@ -155,7 +155,7 @@ public final class KnownCluster {
    * because they probably lead to an unrelated cluster rather than a restored one.
    *
    * <p>An endpoint is a suspect if it has never led to the client's cluster, and {@link
-   * #ledElsewhere} has recorded either that endpoint or the given ID.
+   * #recordForeignEndpoint} has recorded either that endpoint or the given ID.
    */
   synchronized Set<Endpoint> suspects(long clusterId) {
     return endpoints.stream()

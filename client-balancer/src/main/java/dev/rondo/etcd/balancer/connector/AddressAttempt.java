@@ -86,7 +86,7 @@ final class AddressAttempt {
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
-    connection.watchSenders(
+    connection.observeResponders(
         context.search().mayHideMembers() && !pool.isConnected(),
         () -> context.synchronization().execute(() -> pool.onL7BalancerDetected(connection)),
         () -> context.synchronization().execute(() -> pool.drop(connection, OTHER_CLUSTER)));

@@ -60,6 +60,6 @@ public record BalancerContext(
     long leader = leaders.leaderId();
     return leader != 0 && !isConnectedTo(leader)
         ? 0
-        : members.get().filter(member -> member.monitored().isSoundVoter()).count();
+        : members.get().filter(member -> member.monitored().isHealthyVoter()).count();
   }
 }

@@ -122,7 +122,7 @@ public final class EndpointConnector
   @Override
   public boolean mayHaveLeader() {
     return pool.members().stream()
-        .anyMatch(member -> !member.connection().health().isLastWordLeaderless());
+        .anyMatch(member -> !member.connection().health().isLeaderlessByLastReport());
   }
 
   /**
@@ -226,7 +226,7 @@ public final class EndpointConnector
     // Publish the new connection before retire(), so that the evicted streams can fail over to it.
     context.onChange().run();
     before.forEach(old -> old.connection().retire(REPLACED));
-    member.greet();
+    member.sendFirstProbes();
   }
 
   @Override

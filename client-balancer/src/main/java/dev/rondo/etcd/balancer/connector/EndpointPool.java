@@ -68,7 +68,7 @@ public final class EndpointPool implements SearchedEndpoint {
   private final GrowingTimeout connectTimeout;
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
-  private final Set<Long> shownMembers = new HashSet<>();
+  private final Set<Long> everReachedMembers = new HashSet<>();
   private final Map<Long, ConnectFailure> losses = new HashMap<>(); // by member ID; see lossOf()
 
   private volatile List<ConnectedMember> members = List.of(); // the oldest connection first
@@ -145,7 +145,7 @@ public final class EndpointPool implements SearchedEndpoint {
       member.accept(report);
     }
     if (key.memberId() != 0) {
-      shownMembers.add(key.memberId());
+      everReachedMembers.add(key.memberId());
     }
     losses.remove(key.memberId());
     searchFailure = null;
@@ -159,7 +159,7 @@ public final class EndpointPool implements SearchedEndpoint {
     listener.onMembersChanged();
     context.leaders().reportReceived(report);
     context.onChange().run();
-    member.greet();
+    member.sendFirstProbes();
   }
 
   /**
@@ -298,8 +298,8 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   @Override
-  public Set<Long> shownMembers() {
-    return Collections.unmodifiableSet(shownMembers);
+  public Set<Long> everReachedMembers() {
+    return Collections.unmodifiableSet(everReachedMembers);
   }
 
   void setConnectTime(Duration took) {

@@ -77,7 +77,7 @@ public enum FailureKind {
     } else if (has(CertificateException.class, cause)) {
       return UNTRUSTED;
     }
-    return CredentialBundle.isAboutOurCertificate(cause) ? CLIENT_CERTIFICATE_REJECTED : OTHER;
+    return CredentialBundle.isAboutClientCertificate(cause) ? CLIENT_CERTIFICATE_REJECTED : OTHER;
   }
 
   private static boolean has(Class<? extends Throwable> type, @Nullable Throwable cause) {

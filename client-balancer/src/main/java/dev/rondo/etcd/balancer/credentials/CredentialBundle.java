@@ -204,7 +204,7 @@ public final class CredentialBundle {
           "No name matching this host can be verified, because the JDK rejects the host name as"
               + " illegal, for example if it has an underscore");
     }
-    if (trust == null || !isAboutOurCertificate(failure.getCause())) {
+    if (trust == null || !isAboutClientCertificate(failure.getCause())) {
       return failure;
     }
     Identity ours = identity;
@@ -235,7 +235,7 @@ public final class CredentialBundle {
   }
 
   /** Returns whether handshakes may include a client certificate. */
-  public boolean mayShowCertificate() {
+  public boolean mayPresentCertificate() {
     return context != null && (trust == null || identity != null);
   }
 
@@ -243,7 +243,7 @@ public final class CredentialBundle {
    * Returns whether a handshake has failed because the server rejected the client certificate, or
    * required a certificate and got none.
    */
-  public static boolean isAboutOurCertificate(@Nullable Throwable failure) {
+  public static boolean isAboutClientCertificate(@Nullable Throwable failure) {
     return hasCause(failure, SSLException.class, CERTIFICATE_ALERT);
   }
 

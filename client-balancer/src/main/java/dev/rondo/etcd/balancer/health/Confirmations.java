@@ -106,7 +106,7 @@ public final class Confirmations {
    * those only after it has contacted the leader, so the rejection confirms a quorum, but it
    * contains no revision.
    */
-  public void probeWasBlind() {
+  public void probeShowedNoRevision() {
     probeWithoutRevisionAt = probe.startedAt();
   }
 
@@ -123,7 +123,7 @@ public final class Confirmations {
   }
 
   void setLeaderless(boolean isLeaderless) {
-    leaderlessSince = isLastWordLeaderless() ? leaderlessSince : clock.nanoTime();
+    leaderlessSince = isLeaderlessByLastReport() ? leaderlessSince : clock.nanoTime();
     leaderlessAt = isLeaderless ? clock.nanoTime() : null;
   }
 
@@ -160,7 +160,7 @@ public final class Confirmations {
    * Returns whether the member has reported that it has no leader, and has not shown a leader
    * since. Unlike in {@link #isLeaderless}, the report does not expire.
    */
-  boolean isLastWordLeaderless() {
+  boolean isLeaderlessByLastReport() {
     Long seenAt = leaderlessAt;
     return seenAt != null && !isCurrentAt(seenAt);
   }

@@ -142,7 +142,7 @@ final class Judge {
     }
     member.wantIf(
         MOVE_LOGINS,
-        member.connection.has(Purpose.LOGIN, login -> LoginPatience.isOver(member, login)));
+        member.connection.has(Purpose.LOGIN, login -> LoginTimeouts.isOver(member, login)));
   }
 
   /**

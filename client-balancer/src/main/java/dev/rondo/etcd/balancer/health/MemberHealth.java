@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class MemberHealth {
   private final ClusterHealth cluster;
-  private final SignsOfLife signs;
+  private final LivenessTracker signs;
   private final Confirmations confirmations;
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
@@ -38,7 +38,7 @@ public final class MemberHealth {
   /** Creates the state for a new connection, whose member counts as healthy at first. */
   public MemberHealth(ClusterHealth cluster) {
     this.cluster = cluster;
-    this.signs = new SignsOfLife(cluster.clock);
+    this.signs = new LivenessTracker(cluster.clock);
     this.confirmations = new Confirmations(cluster.clock);
     this.ruling = Ruling.first(cluster.settings);
   }
@@ -47,7 +47,7 @@ public final class MemberHealth {
     return cluster.clock;
   }
 
-  public SignsOfLife signs() {
+  public LivenessTracker signs() {
     return signs;
   }
 
@@ -116,7 +116,7 @@ public final class MemberHealth {
     return switch (now) {
       case HEALTHY, DEFRAGMENTING -> byLeader;
       case SLOW -> byLeader == MemberVerdict.HEALTHY ? now : byLeader;
-      case NO_QUORUM -> confirmations.isLastWordLeaderless() ? byLeader : now;
+      case NO_QUORUM -> confirmations.isLeaderlessByLastReport() ? byLeader : now;
       default -> now;
     };
   }
@@ -124,7 +124,7 @@ public final class MemberHealth {
   /** Returns a human-readable explanation of why this member has the given verdict. */
   public String reason(MemberVerdict verdict) {
     String noQuorum =
-        confirmations.isLastWordLeaderless()
+        confirmations.isLeaderlessByLastReport()
             ? "it sees no leader"
             : "a write and a quorum probe are unanswered";
     return switch (verdict) {
@@ -314,8 +314,8 @@ public final class MemberHealth {
    * Returns whether the member has reported that it has no leader, and has not shown a leader
    * since. Unlike {@link #isLeaderless}, that report does not expire.
    */
-  public boolean isLastWordLeaderless() {
-    return confirmations.isLastWordLeaderless();
+  public boolean isLeaderlessByLastReport() {
+    return confirmations.isLeaderlessByLastReport();
   }
 
   /** Returns whether the connection leads to an L7 load balancer. */

@@ -27,7 +27,7 @@ import dev.rondo.etcd.balancer.limits.Limits;
  * </ol>
  *
  * <p>A member that itself reports that it has no leader gets {@code NO_QUORUM} immediately, without
- * these steps. {@link LoginPatience} says when a login is overdue.
+ * these steps. {@link LoginTimeouts} says when a login is overdue.
  *
  * <p><b>The watch heartbeat.</b> A watch on keys that do not change looks the same as a watch at a
  * member that has stopped applying changes. The member that serves the watches therefore gets a
@@ -69,7 +69,7 @@ final class QuorumRules {
       case PLAIN_WRITE, REPEATABLE_WRITE ->
           Math.min(request.waited(), member.quorum.sinceConfirmed()) >= member.limits.overdueWrite()
               && member.isAnyOther(other -> other.connection.isReady());
-      case LOGIN -> LoginPatience.doubtsQuorum(member, request);
+      case LOGIN -> LoginTimeouts.doubtsQuorum(member, request);
       default -> false;
     };
   }

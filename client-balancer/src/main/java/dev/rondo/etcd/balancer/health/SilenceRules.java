@@ -46,7 +46,7 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  * <h2>When the disconnect comes later</h2>
  *
  * <p>In the following cases, the member may not be frozen. The client then waits until the probe
- * has been unanswered for {@link Limits#loneDisconnect} (3 s), which is 3.1 s after the call:
+ * has been unanswered for {@link Limits#fallbackDisconnect} (3 s), which is 3.1 s after the call:
  *
  * <ul>
  *   <li>No other member responds, or no other member is connected. The fault may be on the client's
@@ -104,7 +104,7 @@ final class SilenceRules {
     // Ask for a probe at every tick. Probes time out, and one must be in flight when the member
     // resumes. The prober ignores the request while a probe is in flight.
     member.wantIf(PROBE_STATUS, member.liveness instanceof Probed);
-    member.wantIf(PROBE_STATUS, LoginPatience.needsTerm(member));
+    member.wantIf(PROBE_STATUS, LoginTimeouts.needsTerm(member));
   }
 
   /**
@@ -126,7 +126,7 @@ final class SilenceRules {
   static long untilDue(Assessment member, WaitingRequest request) {
     return switch (request.purpose()) {
       case WATCHES, RENEWALS -> Long.MAX_VALUE;
-      case LOGIN -> LoginPatience.untilProbe(member, request);
+      case LOGIN -> LoginTimeouts.untilProbe(member, request);
       default -> 0;
     };
   }
@@ -209,7 +209,7 @@ final class SilenceRules {
 
     // If this connection's event loop has stopped, give up its calls even if no other member
     // responds. A new connection can run on another event loop.
-    boolean hasLoopStopped = member.connection.stalledFor() >= limits.loneDisconnect();
+    boolean hasLoopStopped = member.connection.stalledFor() >= limits.fallbackDisconnect();
     if (hasLoopStopped || (elsewhere.isHeard() && probed.aloneFor() >= limits.probeTimeout())) {
       member.want(GIVE_UP_CALLS);
       member.wantIf(GIVE_UP_WRITES, hasLoopStopped || elsewhere.quorumFor() >= Limits.HEAD_START);
@@ -235,11 +235,12 @@ final class SilenceRules {
         && member.connection.isOpen()
         && !member.connection.isBalancer() // an L7 load balancer could route it to any member
         && probed.aloneFor() >= Math.max(TICK, Limits.wholeTicks(member.limits.probeTimeout() / 4))
-        && (probed.elsewhere().isHeard() || probed.waited() >= member.limits.loneDisconnect() / 4);
+        && (probed.elsewhere().isHeard()
+            || probed.waited() >= member.limits.fallbackDisconnect() / 4);
   }
 
   /**
-   * Returns whether to disconnect. That always happens after {@link Limits#loneDisconnect}. If
+   * Returns whether to disconnect. That always happens after {@link Limits#fallbackDisconnect}. If
    * another member has responded, it happens after the shorter {@link Limits#disconnect}, or as
    * soon as this member answers a health check with {@code NOT_SERVING}.
    */
@@ -247,7 +248,7 @@ final class SilenceRules {
     boolean isLateAlone =
         probed.aloneFor() >= member.limits.disconnect() + probed.stalled() + probed.allowance()
             && !isLinkCongested(member);
-    return probed.waited() >= member.limits.loneDisconnect() + probed.allowance()
+    return probed.waited() >= member.limits.fallbackDisconnect() + probed.allowance()
         || (probed.elsewhere().isComparable()
             && (isLateAlone || member.life.healthReply() == HealthReply.NOT_SERVING));
   }

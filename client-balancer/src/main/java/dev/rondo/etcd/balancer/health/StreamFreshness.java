@@ -72,7 +72,7 @@ public final class StreamFreshness {
    * After a stall, events may be queued for seconds. The stream then counts as busy until the
    * network is free again, or until a later confirmation has come through.
    */
-  public synchronized void lineIsBusy(OptionalLong confirmedAt, long now) {
+  public synchronized void networkIsBusy(OptionalLong confirmedAt, long now) {
     if (!isAfter(confirmedAt, currentAt)) {
       return;
     }

@@ -201,7 +201,7 @@ public interface Calls {
    * rejected the token. Returns 0 if the connection has no way to get another token.
    */
   default int maxTokenRenewals() {
-    return TokenRefusal.MAX_TOKEN_RENEWALS;
+    return TokenRejection.MAX_TOKEN_RENEWALS;
   }
 
   /**
@@ -348,6 +348,6 @@ public interface Calls {
     return failure instanceof MisconfigurationException
         || code == Code.INCOMPATIBLE_LIBRARY
         || code == Code.AUTH_FAILED
-        || (TokenRefusal.isTokenRefused(code) && maxTokenRenewals() == 0);
+        || (TokenRejection.isTokenRejected(code) && maxTokenRenewals() == 0);
   }
 }

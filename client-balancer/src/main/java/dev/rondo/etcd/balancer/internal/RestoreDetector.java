@@ -51,11 +51,11 @@ public final class RestoreDetector {
    * replaced. This costs only one volatile read unless the response changes the known state.
    *
    * @param begun the value of {@link #latest} when the call started
-   * @param isOfQuorum whether a quorum has confirmed the response. Otherwise a low revision or term
-   *     proves nothing, because a single member may be lagging, or be in a term that the cluster
-   *     never reaches.
+   * @param isQuorumConfirmed whether a quorum has confirmed the response. Otherwise a low revision
+   *     or term proves nothing, because a single member may be lagging, or be in a term that the
+   *     cluster never reaches.
    */
-  public void observe(StorePosition begun, ResponseHeader header, boolean isOfQuorum) {
+  public void observe(StorePosition begun, ResponseHeader header, boolean isQuorumConfirmed) {
     if (header.getClusterId() == 0) {
       return; // some responses have no header
     }
@@ -66,7 +66,7 @@ public final class RestoreDetector {
       if (begun.epoch() != now.epoch()) {
         return; // the response may be from the previous store
       }
-      next = after(begun, now, header, isOfQuorum);
+      next = after(begun, now, header, isQuorumConfirmed);
     } while (!next.equals(now) && !latest.compareAndSet(now, next));
     if (next.epoch() != now.epoch()) {
       listeners.forEach(Runnable::run);
@@ -74,12 +74,12 @@ public final class RestoreDetector {
   }
 
   private static StorePosition after(
-      StorePosition begun, StorePosition now, ResponseHeader header, boolean isOfQuorum) {
+      StorePosition begun, StorePosition now, ResponseHeader header, boolean isQuorumConfirmed) {
     long clusterId = header.getClusterId();
     long revision = header.getRevision();
-    long newTerm = isOfQuorum ? header.getRaftTerm() : 0;
+    long newTerm = isQuorumConfirmed ? header.getRaftTerm() : 0;
     boolean isOther = now.clusterId() != 0 && now.clusterId() != clusterId;
-    boolean isOlder = isOfQuorum && (revision < begun.revision() || newTerm < begun.term());
+    boolean isOlder = isQuorumConfirmed && (revision < begun.revision() || newTerm < begun.term());
     if (isOther || isOlder) {
       return new StorePosition(now.epoch() + 1, clusterId, revision, 0, newTerm);
     }

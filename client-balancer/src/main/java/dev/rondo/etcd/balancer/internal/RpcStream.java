@@ -36,7 +36,7 @@ public interface RpcStream<Q> {
    * the {@code cancel_reason} of a watch, so that the next stream uses a new token. The owner does
    * not need to call this method if the server has ended the whole stream for that reason.
    */
-  default void tokenRefused(Code code) {}
+  default void tokenRejected(Code code) {}
 
   /** Sets the key that the watch heartbeats for this stream should read. */
   default void setReadableKey(ReadableKey key) {}

@@ -15,12 +15,12 @@ public final class TokenRenewals {
    * the renewal.
    */
   public boolean tryAnother(Code code, int limit) {
-    if (!TokenRefusal.isTokenRefused(code) || count >= limit) {
+    if (!TokenRejection.isTokenRejected(code) || count >= limit) {
       return false;
     }
     // While renewals are unlimited, the count stops at 2. Otherwise a long wait for a valid token
     // would use up a finite limit that applies later.
-    count = limit == TokenRefusal.UNLIMITED_RENEWALS ? Math.min(count + 1, 2) : count + 1;
+    count = limit == TokenRejection.UNLIMITED_RENEWALS ? Math.min(count + 1, 2) : count + 1;
     return true;
   }
 
@@ -28,7 +28,7 @@ public final class TokenRenewals {
    * Returns whether etcd has rejected a freshly obtained token. The first rejection does not count,
    * because it only shows that the old token has become invalid.
    */
-  public boolean wasNewTokenRefused() {
+  public boolean wasNewTokenRejected() {
     return count > 1;
   }
 

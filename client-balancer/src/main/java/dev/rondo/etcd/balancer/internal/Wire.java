@@ -39,13 +39,13 @@ public final class Wire {
     if (bytes.isEmpty()) {
       return Bytes.EMPTY;
     }
-    Taker taker = new Taker(bytes.size());
+    ArrayCapture capture = new ArrayCapture(bytes.size());
     try {
-      UnsafeByteOperations.unsafeWriteTo(bytes, taker);
+      UnsafeByteOperations.unsafeWriteTo(bytes, capture);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return ARRAYS.wrap(taker.whole == null ? bytes.toByteArray() : taker.whole);
+    return ARRAYS.wrap(capture.whole == null ? bytes.toByteArray() : capture.whole);
   }
 
   /** Converts a response header. */
@@ -78,11 +78,11 @@ public final class Wire {
   /**
    * Captures the array that backs a {@link ByteString}, if the string consists of that whole array.
    */
-  private static final class Taker extends ByteOutput {
+  private static final class ArrayCapture extends ByteOutput {
     private final int size;
     private byte @Nullable [] whole;
 
-    Taker(int size) {
+    ArrayCapture(int size) {
       this.size = size;
     }
 

@@ -19,7 +19,7 @@ import static java.lang.Math.min;
  *   <li>When the probe has been unanswered for 500 ms ({@link #disconnect}), the client
  *       disconnects. That is 600 ms after the read was sent. If no other member responds either, or
  *       if the follower still answers gRPC health checks, the client instead disconnects 3 s after
- *       the probe ({@link #loneDisconnect}).
+ *       the probe ({@link #fallbackDisconnect}).
  * </ol>
  *
  * <p>The constants are fixed. The instance methods return thresholds that grow with the four
@@ -175,12 +175,12 @@ public record Limits(
   public static final long STALL = millis(1_500);
 
   /**
-   * The minimum of {@link #loneDisconnect}: how long a status probe may be unanswered if there is
-   * no clear evidence that the member is frozen. It is long because, while no other member
+   * The minimum of {@link #fallbackDisconnect}: how long a status probe may be unanswered if there
+   * is no clear evidence that the member is frozen. It is long because, while no other member
    * responds, the client's own machine may be partitioned or overloaded. Some probes also use it as
    * their timeout.
    */
-  public static final long LONE_TIMEOUT = millis(3_000);
+  public static final long FALLBACK_TIMEOUT = millis(3_000);
 
   /**
    * How long an observation about a member remains valid: a probe's response time, a report that
@@ -293,8 +293,8 @@ public record Limits(
    * the configured probe timeout if that is longer. Only the extra time for large requests that
    * were sent before the probe is added to it.
    */
-  public long loneDisconnect() {
-    return max(probeTimeout(), LONE_TIMEOUT);
+  public long fallbackDisconnect() {
+    return max(probeTimeout(), FALLBACK_TIMEOUT);
   }
 
   /**
@@ -502,7 +502,7 @@ public record Limits(
      * The link counts as saturated if the client's overdue requests together would take longer than
      * this to send at 1 Mbit/s, which means more than 62.5 kB. Such a queue can delay a probe
      * beyond the default probe timeout, so the client then disconnects a silent member only after
-     * {@link #loneDisconnect}.
+     * {@link #fallbackDisconnect}.
      */
     public static final long SATURATING_UPLOAD_TIME = millis(500);
 
@@ -595,15 +595,15 @@ public record Limits(
 
     /**
      * The budget for stream failovers. One failover per minute happens immediately. Further
-     * failovers are delayed by {@link #streamPatience}, so that streams do not keep moving from
+     * failovers are delayed by {@link #streamBackoff}, so that streams do not keep moving from
      * member to member.
      */
     public static final Budget.Terms STREAM_MOVES = new Budget.Terms(1, millis(60_000));
 
     /**
-     * The maximum number of doublings in {@link #streamPatience}. It keeps the longest backoff,
-     * 51.1 s, below the minute in which the budget regains one failover. A disconnect ends the
-     * backoff early.
+     * The maximum number of doublings in {@link #streamBackoff}. It keeps the longest backoff, 51.1
+     * s, below the minute in which the budget regains one failover. A disconnect ends the backoff
+     * early.
      */
     public static final int MAX_STREAM_DOUBLINGS = 9;
 
@@ -630,7 +630,7 @@ public record Limits(
      *
      * @param moves the number of failovers beyond the budget, including this one
      */
-    public static long streamPatience(int moves) {
+    public static long streamBackoff(int moves) {
       return (PROMPT << clamp(moves, 0, MAX_STREAM_DOUBLINGS)) - PROMPT;
     }
   }
@@ -658,7 +658,7 @@ public record Limits(
 
     /**
      * The budget for reopening stuck streams behind an L7 load balancer: a burst of ten, and then
-     * one every 20 s. Beyond the budget, {@link MoveLimits#streamPatience} applies. The burst is
+     * one every 20 s. Beyond the budget, {@link MoveLimits#streamBackoff} applies. The burst is
      * large because a new stream may reach the faulty member again.
      */
     public static final Budget.Terms STREAM_MOVES = new Budget.Terms(10, millis(20_000));
@@ -771,7 +771,7 @@ public record Limits(
      * Replaces {@link #QUICK_TRIES} while the missing member is the leader, to which writes should
      * go. With three members, 15 tries all miss the leader only once in 440 times.
      */
-    public static final int EAGER_TRIES = 15;
+    public static final int QUICK_TRIES_FOR_LEADER = 15;
 
     /**
      * The number of tries after which the search stops if the endpoint has always led to the same
@@ -789,14 +789,14 @@ public record Limits(
      * The first backoff after the quick tries. It doubles with each try, up to {@link #IDLE},
      * because all clients search for the same missing member at the same time.
      */
-    public static final long FIRST_SLOW_PAUSE = millis(1_000);
+    public static final long FIRST_BACKOFF = millis(1_000);
 
     /**
      * The longest backoff while the client is connected neither to a healthy voting member nor to a
      * majority. It is short because the load balancer may soon take the faulty member out of its
      * rotation.
      */
-    public static final long MAX_STRANDED_PAUSE = millis(4_000);
+    public static final long MAX_URGENT_BACKOFF = millis(4_000);
 
     /**
      * The budget for all tries: a burst of 30, and then one every 2 s. It limits the search if a

@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer.login;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -179,7 +179,7 @@ public final class Login implements TokenSource {
   @Override
   public synchronized int maxRenewals() {
     return current != null && current == outdated
-        ? TokenRefusal.UNLIMITED_RENEWALS
+        ? TokenRejection.UNLIMITED_RENEWALS
         : rules.maxRenewals();
   }
 

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import java.time.Duration;
 
 /**
@@ -13,16 +13,16 @@ import java.time.Duration;
  */
 record LoginRules(Duration interval, int maxRenewals, boolean isRotating) {
   static final LoginRules FIXED_PASSWORD =
-      new LoginRules(Duration.ofMillis(100), TokenRefusal.MAX_TOKEN_RENEWALS, false);
+      new LoginRules(Duration.ofMillis(100), TokenRejection.MAX_TOKEN_RENEWALS, false);
   static final LoginRules ROTATING_PASSWORD =
-      new LoginRules(Duration.ofMillis(100), TokenRefusal.MAX_TOKEN_RENEWALS, true);
+      new LoginRules(Duration.ofMillis(100), TokenRejection.MAX_TOKEN_RENEWALS, true);
 
   /**
    * The rules for tokens from a file or a supplier. Only a call can show whether such a token is
    * valid, so calls keep requesting new tokens until their deadline.
    */
   static final LoginRules ROTATING_TOKEN =
-      new LoginRules(Duration.ofMillis(500), TokenRefusal.UNLIMITED_RENEWALS, true);
+      new LoginRules(Duration.ofMillis(500), TokenRejection.UNLIMITED_RENEWALS, true);
 
   /**
    * Returns whether calls keep waiting for a token, instead of failing, after a login has failed

@@ -32,8 +32,8 @@ public final class Token {
 
   /**
    * The age from which a rejection is no longer attributed to a lagging member, so that {@link
-   * #refusedBy} gives the token up. Waiting longer would not help, because a restarted member never
-   * learns an old token.
+   * #rejectedBy} gives the token up. Waiting longer would not help, because a restarted member
+   * never learns an old token.
    */
   private static final long OLD_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -56,7 +56,7 @@ public final class Token {
   private final Map<MemberKey, Long> avoidedUntilAge = new ConcurrentHashMap<>();
   // The members that the client has reconnected to, and that have not accepted the token since.
   private final Set<MemberKey> reconnected = ConcurrentHashMap.newKeySet();
-  private volatile boolean isVoid;
+  private volatile boolean isHanging;
 
   private Token(String text, @Nullable MemberKey issuer, long youngNanos, Scheduler scheduler) {
     this.text = text;
@@ -109,12 +109,12 @@ public final class Token {
    * index that the cluster has not reached, for example after a restore from a backup, because etcd
    * then waits for that index.
    */
-  public void setVoid(boolean given) {
-    isVoid = given;
+  public void setHanging(boolean given) {
+    isHanging = given;
   }
 
-  public boolean isVoid() {
-    return isVoid;
+  public boolean isHanging() {
+    return isHanging;
   }
 
   /**
@@ -172,14 +172,14 @@ public final class Token {
    * @return whether other members may still accept the token. That is assumed if this member has
    *     never accepted the token, and the token is younger than {@link #OLD_NANOS}.
    */
-  public boolean refusedBy(MemberKey member) {
+  public boolean rejectedBy(MemberKey member) {
     long age = age();
     avoidedUntilAge.put(member, age + Math.max(age, YOUNG_NANOS));
     return age < OLD_NANOS && !accepting.contains(member);
   }
 
   /** Returns whether this member has rejected the token, and has not accepted it since. */
-  public boolean wasRefusedBy(MemberKey member) {
+  public boolean wasRejectedBy(MemberKey member) {
     return avoidedUntilAge.containsKey(member);
   }
 

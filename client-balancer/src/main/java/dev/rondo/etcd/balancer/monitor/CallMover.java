@@ -92,7 +92,7 @@ final class CallMover {
     for (AttemptStream call : connection.attempts()) {
       Token awaited = call.awaitedToken();
       connection.doubt(awaited);
-      if (awaited != null && awaited.isVoid()) {
+      if (awaited != null && awaited.isHanging()) {
         call.evict(VOID_TOKEN);
       } else if (call.attempt().isLost()) {
         call.evict(LOST);
@@ -124,7 +124,8 @@ final class CallMover {
       if (write != null && stream.isUnanswered()) {
         // without a token, the client may not be told the new leader
         if (stream.isLogin() && !connection.isEnded()) {
-          write.loginMetElection(stream.hasMetElection(), connection.health(), stream.startNanos());
+          write.loginMetElection(
+              stream.hasSeenElection(), connection.health(), stream.startNanos());
         }
         isProbeDue |= write.tick(stream.waitedAfterAllUploads(), witness.health());
       }

@@ -129,7 +129,9 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
     return detector.connections().stream()
         .anyMatch(
             other ->
-                other != late && other.isFree() && RoutingRules.isSound(other.health().verdict()));
+                other != late
+                    && other.isFree()
+                    && RoutingRules.isHealthy(other.health().verdict()));
   }
 
   /**

@@ -50,8 +50,8 @@ public record MonitoredConnection(
     return connection.health();
   }
 
-  public boolean isSoundVoter() {
-    return quorum.canConfirm() && RoutingRules.isSound(health().verdict());
+  public boolean isHealthyVoter() {
+    return quorum.canConfirm() && RoutingRules.isHealthy(health().verdict());
   }
 
   /** Returns whether the connection has ended, and no attempt is left on it. */

@@ -65,7 +65,7 @@ final class StreamMover {
     }
 
     long failoverDelay() {
-      return MoveLimits.streamPatience(1 - tokens);
+      return MoveLimits.streamBackoff(1 - tokens);
     }
 
     boolean tryAdvise() {
@@ -166,7 +166,7 @@ final class StreamMover {
 
   private boolean hasHealthyVoter() {
     return balancer.targets().get().verdicts(RequiredMember.VOTERS).stream()
-        .anyMatch(RoutingRules::isSound);
+        .anyMatch(RoutingRules::isHealthy);
   }
 
   private static void updateFreshness(
@@ -180,8 +180,8 @@ final class StreamMover {
       freshness.eventsReceived(/* revision= */ 0, now);
     }
     OptionalLong confirmedAt = stream.confirmedAt(health);
-    if (member.connection().isLineBusy()) {
-      freshness.lineIsBusy(confirmedAt, now);
+    if (member.connection().isNetworkBusy()) {
+      freshness.networkIsBusy(confirmedAt, now);
     }
     if (!freshness.tick(confirmedAt, latest, now)) {
       health.clock().start(); // tick again, to notice when the stream has become idle

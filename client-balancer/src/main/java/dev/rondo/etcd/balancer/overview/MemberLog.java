@@ -31,7 +31,7 @@ final class MemberLog {
    * The number of samples (30 s) after which a verdict counts as persistent. The verdicts that a
    * member goes through during a restart are shorter.
    */
-  private static final int PERSISTENT_SAMPLES = 10 * LastingVerdict.SAMPLES;
+  private static final int PERSISTENT_SAMPLES = 10 * DebouncedVerdict.SAMPLES;
 
   /** The state of the other members. */
   enum Others {
@@ -43,7 +43,7 @@ final class MemberLog {
     OUTAGE
   }
 
-  private final LastingVerdict verdict;
+  private final DebouncedVerdict verdict;
   private final Scheduler scheduler;
   private final Budget lines;
   private final Budget slowLines;
@@ -53,7 +53,7 @@ final class MemberLog {
   private boolean isFaultCounted;
   private int unloggedFaults;
 
-  MemberLog(LastingVerdict verdict, Scheduler scheduler) {
+  MemberLog(DebouncedVerdict verdict, Scheduler scheduler) {
     this.verdict = verdict;
     this.scheduler = scheduler;
     this.lines = new Budget(LINES, scheduler::nanoTime);
@@ -67,7 +67,7 @@ final class MemberLog {
   boolean update(Others others) {
     MemberSample now = verdict.lasting();
     isFaultCounted &= verdict.isFaulty();
-    if (verdict.isFaulty() == verdict.latest().isSound()) {
+    if (verdict.isFaulty() == verdict.latest().isHealthy()) {
       return true; // the verdict is about to change
     }
     if (others == Others.OUTAGE && verdict.isFaulty() && !now.failsHandshake()) {
@@ -83,17 +83,17 @@ final class MemberLog {
     if ((isNews && lines.trySpend()) || (isOutdated && verdict.hasLasted(PERSISTENT_SAMPLES))) {
       logVerdict(now, others);
     }
-    return isNews || isOutdated || (now.isSound() && updateSlow(now));
+    return isNews || isOutdated || (now.isHealthy() && updateSlow(now));
   }
 
   private void logVerdict(MemberSample now, Others others) {
-    boolean isSummary = unloggedFaults > (now.isSound() ? 0 : 1);
+    boolean isSummary = unloggedFaults > (now.isHealthy() ? 0 : 1);
     String summary =
         isSummary
             ? ". Faults since it was last logged %d s ago: %d"
                 .formatted(scheduler.since(loggedAt).toSeconds(), unloggedFaults)
             : "";
-    if (!now.isSound()) {
+    if (!now.isHealthy()) {
       log.warn(
           "{} is {}: {}. {}{}",
           who(now),
@@ -106,7 +106,7 @@ final class MemberLog {
     } else {
       log.info("{} is back", who(now));
     }
-    loggedFault = now.isSound() ? null : now;
+    loggedFault = now.isHealthy() ? null : now;
     loggedAt = scheduler.nanoTime();
     unloggedFaults = 0;
   }

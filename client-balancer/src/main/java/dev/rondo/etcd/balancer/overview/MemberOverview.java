@@ -74,7 +74,7 @@ public final class MemberOverview {
 
   private void sampleLater() {
     if (timer == null) {
-      timer = timers.schedule(this::sample, LastingVerdict.INTERVAL);
+      timer = timers.schedule(this::sample, DebouncedVerdict.INTERVAL);
     }
   }
 
@@ -82,10 +82,10 @@ public final class MemberOverview {
     timer = null;
     refresh();
     boolean isConnected = connectors.get().stream().anyMatch(EndpointConnector::isConnected);
-    outageSamples = isConnected ? Math.max(0, outageSamples - 1) : LastingVerdict.SAMPLES;
+    outageSamples = isConnected ? Math.max(0, outageSamples - 1) : DebouncedVerdict.SAMPLES;
     Others others = others();
     for (TrackedMember member : members.values()) {
-      LastingVerdict verdict = member.verdict();
+      DebouncedVerdict verdict = member.verdict();
       verdict.count();
       if (member.log().update(others)
           || !verdict.isSettled()
@@ -103,7 +103,7 @@ public final class MemberOverview {
     if (outageSamples > 0) {
       return Others.OUTAGE;
     }
-    return verdicts().anyMatch(verdict -> verdict.latest().isSound())
+    return verdicts().anyMatch(verdict -> verdict.latest().isHealthy())
         ? Others.SOME_HEALTHY
         : Others.NONE_HEALTHY;
   }
@@ -139,7 +139,7 @@ public final class MemberOverview {
             .toList());
   }
 
-  private Stream<LastingVerdict> verdicts() {
+  private Stream<DebouncedVerdict> verdicts() {
     return members.values().stream().map(TrackedMember::verdict);
   }
 }

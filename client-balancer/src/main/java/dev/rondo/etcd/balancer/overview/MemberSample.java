@@ -38,8 +38,8 @@ record MemberSample(KnownMember member, Endpoint endpoint, boolean failsHandshak
     return member.verdict();
   }
 
-  boolean isSound() {
-    return RoutingRules.isSound(verdict());
+  boolean isHealthy() {
+    return RoutingRules.isHealthy(verdict());
   }
 
   /**

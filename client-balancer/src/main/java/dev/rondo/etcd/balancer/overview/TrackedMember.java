@@ -3,9 +3,9 @@ package dev.rondo.etcd.balancer.overview;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 
 /** The state that the {@link MemberOverview} keeps for one member. */
-record TrackedMember(LastingVerdict verdict, MemberLog log) {
+record TrackedMember(DebouncedVerdict verdict, MemberLog log) {
   static TrackedMember of(MemberSample first, Scheduler scheduler) {
-    var verdict = new LastingVerdict(first);
+    var verdict = new DebouncedVerdict(first);
     return new TrackedMember(verdict, new MemberLog(verdict, scheduler));
   }
 

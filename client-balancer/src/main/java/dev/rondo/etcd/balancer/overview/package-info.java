@@ -3,9 +3,9 @@
  * on this package. Internal; not for use by applications.
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.overview.MemberOverview}, which gets samples from a
- * {@code MemberSampler} twice a second. For each member, a {@code LastingVerdict} holds the verdict
- * that metrics show, and a {@code MemberLog} writes the log lines. For the reasons, see {@code
- * docs/decisions/observers.md}.
+ * {@code MemberSampler} twice a second. For each member, a {@code DebouncedVerdict} holds the
+ * verdict that metrics show, and a {@code MemberLog} writes the log lines. For the reasons, see
+ * {@code docs/decisions/observers.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.overview;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import dev.rondo.etcd.balancer.login.Token;
@@ -114,7 +114,7 @@ public final class MemberProber {
     isStatusInFlight = true;
     long start = health.clock().nanoTime();
     identify(
-        health.limits().loneDisconnect(),
+        health.limits().fallbackDisconnect(),
         (report, status) -> {
           isStatusInFlight = false;
           if (report != null) {
@@ -186,7 +186,8 @@ public final class MemberProber {
     }
     Duration wait = token.timeToReach(connection.member());
     if (wait.isZero()) {
-      requestStatus(token, Limits.LONE_TIMEOUT, response -> then.accept(MemberReport.of(response)));
+      requestStatus(
+          token, Limits.FALLBACK_TIMEOUT, response -> then.accept(MemberReport.of(response)));
     } else {
       sender.timers.schedule(() -> requestStatusWithToken(then), wait);
     }
@@ -237,7 +238,7 @@ public final class MemberProber {
     } else if (code == Code.NOT_SUPPORTED_FOR_LEARNER
         || code == Code.UNIMPLEMENTED
         || response.isTooLarge()
-        || (response.isAuthRefusal() && !(hadToken && TokenRefusal.isTokenRefused(code)))) {
+        || (response.isAuthRefusal() && !(hadToken && TokenRejection.isTokenRejected(code)))) {
       then.accept(MemberRoster.UNKNOWN);
     }
   }
@@ -251,7 +252,7 @@ public final class MemberProber {
     sender.send(
         ProbeRequest.HEALTH_CHECK,
         null,
-        health.limits().loneDisconnect(),
+        health.limits().fallbackDisconnect(),
         response -> {
           if (response.message() != null) {
             health.signs().healthAnswered(response.message().getValue() == SERVING);

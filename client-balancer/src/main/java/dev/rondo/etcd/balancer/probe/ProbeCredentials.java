@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProbeCredentials {
   private final Supplier<@Nullable TokenSource> tokens;
-  private final BooleanSupplier mayShowCertificate;
+  private final BooleanSupplier mayPresentCertificate;
   private final AtomicBoolean isLoggingIn = new AtomicBoolean();
   private volatile boolean isRefusalLogged;
 
@@ -31,12 +31,12 @@ public final class ProbeCredentials {
    *
    * @param tokens returns the source of tokens, or null if the client has neither a password nor a
    *     token
-   * @param mayShowCertificate returns whether the client may present a TLS client certificate
+   * @param mayPresentCertificate returns whether the client may present a TLS client certificate
    */
   public ProbeCredentials(
-      Supplier<@Nullable TokenSource> tokens, BooleanSupplier mayShowCertificate) {
+      Supplier<@Nullable TokenSource> tokens, BooleanSupplier mayPresentCertificate) {
     this.tokens = tokens;
-    this.mayShowCertificate = mayShowCertificate;
+    this.mayPresentCertificate = mayPresentCertificate;
   }
 
   /**
@@ -45,7 +45,7 @@ public final class ProbeCredentials {
    * error because that user does not exist.
    */
   boolean mayUseCertificateAsUser() {
-    return tokens.get() != null && mayShowCertificate.getAsBoolean();
+    return tokens.get() != null && mayPresentCertificate.getAsBoolean();
   }
 
   /** Returns whether the client has a password or a token. */
@@ -60,7 +60,7 @@ public final class ProbeCredentials {
   @Nullable Token tokenFor(MemberKey member) {
     TokenSource source = tokens.get();
     Token token = source == null ? null : source.current();
-    return token == null || token.wasRefusedBy(member) ? null : token;
+    return token == null || token.wasRejectedBy(member) ? null : token;
   }
 
   /**
@@ -112,7 +112,7 @@ public final class ProbeCredentials {
     TokenSource source = Objects.requireNonNull(tokens.get());
     // A connection to an L7 load balancer represents all members, so no other member is left to
     // try.
-    boolean mayBeValidElsewhere = token.refusedBy(member) && !isBalancer;
+    boolean mayBeValidElsewhere = token.rejectedBy(member) && !isBalancer;
 
     if (token.isYoung()) {
       return;
@@ -127,9 +127,9 @@ public final class ProbeCredentials {
   /** Discards a token that makes requests hang, because etcd neither accepts nor rejects it. */
   void discard(Token token) {
     TokenSource source = tokens.get();
-    if (source != null && !token.isVoid()) {
+    if (source != null && !token.isHanging()) {
       source.refused(token);
-      token.setVoid(true);
+      token.setHanging(true);
       ConnectionLog.get()
           .warn(
               "etcd does not answer requests with the current authentication token, probably because"
@@ -141,6 +141,6 @@ public final class ProbeCredentials {
   /** Returns whether the token has been discarded, and is no longer the current token. */
   boolean isDiscarded(Token token) {
     TokenSource source = tokens.get();
-    return token.isVoid() && source != null && source.current() != token;
+    return token.isHanging() && source != null && source.current() != token;
   }
 }

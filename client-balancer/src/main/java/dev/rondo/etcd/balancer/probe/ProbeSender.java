@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
@@ -170,7 +170,7 @@ public final class ProbeSender {
             reportToken(token, response);
           }
           if (message instanceof RangeResponse) {
-            shared.store().observe(begun, response.header(), /* isOfQuorum= */ true);
+            shared.store().observe(begun, response.header(), /* isQuorumConfirmed= */ true);
           }
           then.accept(response);
         });
@@ -193,7 +193,7 @@ public final class ProbeSender {
   }
 
   private void reportToken(Token token, ProbeResponse<?> response) {
-    if (TokenRefusal.isTokenRefused(response.code())) {
+    if (TokenRejection.isTokenRejected(response.code())) {
       credentials.refused(token, connection.member(), connection.health().isBalancer());
     } else if (response.result() == ProbeResult.ANSWERED) {
       token.acceptedBy(connection.member());

@@ -129,7 +129,7 @@ public final class QuorumProber {
       health.confirmations().probeTook(health.clock().nanoTime() - start);
     }
     if (response.isAuthRefusal()) {
-      health.confirmations().probeWasBlind();
+      health.confirmations().probeShowedNoRevision();
     }
     listener.onQuorum(start, response.header().getRaftTerm());
   }

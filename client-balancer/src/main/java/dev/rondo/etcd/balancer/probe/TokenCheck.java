@@ -53,7 +53,7 @@ public final class TokenCheck {
     }
     token.connectedTo(sender.connection.member());
     if (needsRequest && !token.isYoung()) {
-      sender.send(ProbeRequest.EMPTY_TXN, token, Limits.LONE_TIMEOUT, response -> {});
+      sender.send(ProbeRequest.EMPTY_TXN, token, Limits.FALLBACK_TIMEOUT, response -> {});
     }
   }
 
@@ -83,7 +83,7 @@ public final class TokenCheck {
           token,
           response -> {
             if (response.result() == ProbeResult.ANSWERED) {
-              token.setVoid(false);
+              token.setHanging(false);
             }
             end();
           });

@@ -201,7 +201,7 @@ public final class EndpointPicker extends SubchannelPicker {
 
   /** Returns the connections to healthy members, or all connections if no member is healthy. */
   private static List<EndpointConnection> preferHealthy(List<EndpointConnection> connections) {
-    return prefer(connections, connection -> RoutingRules.isSound(connection.health().verdict()));
+    return prefer(connections, connection -> RoutingRules.isHealthy(connection.health().verdict()));
   }
 
   /** Returns the connections that match, or all if none does. */

@@ -42,7 +42,7 @@ public final class RoutingRules {
    * Returns whether a member with this verdict counts as healthy, which includes {@code SLOW}. New
    * attempts prefer healthy members to all others.
    */
-  public static boolean isSound(MemberVerdict verdict) {
+  public static boolean isHealthy(MemberVerdict verdict) {
     return verdict == MemberVerdict.HEALTHY || verdict == MemberVerdict.SLOW;
   }
 
@@ -82,6 +82,6 @@ public final class RoutingRules {
     }
     return traffic != Traffic.CALL
         && isOvertaken(here)
-        && elsewhere.stream().anyMatch(RoutingRules::isSound);
+        && elsewhere.stream().anyMatch(RoutingRules::isHealthy);
   }
 }

@@ -35,7 +35,7 @@ public final class MemberSearch {
   private final Supplier<List<? extends SearchedEndpoint>> endpoints;
   private final LongSupplier leader;
   private final Runnable onChange;
-  private final SearchPace backoff;
+  private final SearchBackoff backoff;
   private @Nullable MemberRoster roster; // null until a member has sent or denied the list
   private Set<Long> reached = Set.of();
   private int triesInFlight;
@@ -63,7 +63,7 @@ public final class MemberSearch {
     this.maxConnections = maxConnections;
     this.endpoints = endpoints;
     this.onChange = onChange;
-    this.backoff = new SearchPace(timers.scheduler());
+    this.backoff = new SearchBackoff(timers.scheduler());
   }
 
   /**
@@ -169,7 +169,7 @@ public final class MemberSearch {
     if (isNeeded() && !known.isEmpty()) {
       nextList = timers.schedule(this::list, Limits.IDLE);
       known.stream()
-          .filter(MonitoredConnection::isSoundVoter)
+          .filter(MonitoredConnection::isHealthyVoter)
           .findFirst()
           .orElse(known.get(0))
           .prober()
@@ -230,7 +230,7 @@ public final class MemberSearch {
           triesInFlight > 0, connectTime.toNanos() * (lacksHealthyVoter() ? 1 : 3));
     }
     return backoff.untilSlowTry(
-        lacksHealthyVoter() ? SearchLimits.MAX_STRANDED_PAUSE : Limits.IDLE);
+        lacksHealthyVoter() ? SearchLimits.MAX_URGENT_BACKOFF : Limits.IDLE);
   }
 
   private void tryAnother(boolean isForNewAddress) {
@@ -284,7 +284,7 @@ public final class MemberSearch {
    * does not count, because its replacement may have the same address.
    */
   public boolean isBalanced(SearchedEndpoint endpoint) {
-    return roster().votersAmong(endpoint.shownMembers()) > 1;
+    return roster().votersAmong(endpoint.everReachedMembers()) > 1;
   }
 
   private boolean hasMajority() {
@@ -292,7 +292,7 @@ public final class MemberSearch {
   }
 
   private boolean lacksHealthyVoter() {
-    return !hasMajority() && connections().noneMatch(MonitoredConnection::isSoundVoter);
+    return !hasMajority() && connections().noneMatch(MonitoredConnection::isHealthyVoter);
   }
 
   /** Returns the latest member list, or {@link MemberRoster#UNKNOWN} if there is none. */

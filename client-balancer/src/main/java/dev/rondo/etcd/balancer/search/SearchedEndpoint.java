@@ -17,7 +17,7 @@ public interface SearchedEndpoint {
   List<MonitoredConnection> connections();
 
   /** Returns the IDs of all members that the client has ever reached through this endpoint. */
-  Set<Long> shownMembers();
+  Set<Long> everReachedMembers();
 
   /** Returns how long it took to establish the latest connection. */
   Duration connectTime();

@@ -3,7 +3,7 @@
  * addresses, or an L4 (TCP) load balancer. Internal; not for use by applications.
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.search.MemberSearch}, which decides whether to open
- * another connection. {@link dev.rondo.etcd.balancer.search.SearchPace} decides when. For the
+ * another connection. {@link dev.rondo.etcd.balancer.search.SearchBackoff} decides when. For the
  * reasons, see {@code docs/decisions/one-address.md}.
  */
 @NullMarked

@@ -116,7 +116,7 @@ public final class AttemptStream extends ClientStreamTracer {
     return message.isIncomplete()
         || attempt.evictionReason() != null
         || mayWaitForToken()
-        || (isLogin() && hasMetElection());
+        || (isLogin() && hasSeenElection());
   }
 
   WaitingRequest report() {
@@ -182,7 +182,7 @@ public final class AttemptStream extends ClientStreamTracer {
    * Returns whether a response on this connection has reported a higher Raft term than was known
    * when the attempt began, which indicates an etcd election.
    */
-  public boolean hasMetElection() {
+  public boolean hasSeenElection() {
     return connection.term() > startTerm;
   }
 

@@ -123,7 +123,8 @@ public final class EndpointConnection {
    * @param mayBeBalancer whether to {@linkplain #mayBeBalancer suspect an L7 load balancer} until
    *     enough responses have come from the same member
    */
-  public void watchSenders(boolean mayBeBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
+  public void observeResponders(
+      boolean mayBeBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
     responsesToRuleOutBalancer.set(mayBeBalancer ? RESPONSES_TO_RULE_OUT_BALANCER : 0);
     this.onOtherMember = onOtherMember;
     this.onOtherCluster = onOtherCluster;
@@ -387,7 +388,7 @@ public final class EndpointConnection {
    * Returns whether the network is busy with responses, so that watch events may be queued behind
    * them. The result is also true in the short gaps within a burst of responses.
    */
-  public boolean isLineBusy() {
+  public boolean isNetworkBusy() {
     return inbound.hasBurst() || isReceivingFor(0);
   }
 

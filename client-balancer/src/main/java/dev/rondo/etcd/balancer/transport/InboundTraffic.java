@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.LivenessTracker;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.SignsOfLife;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.limits.Limits;
 import io.grpc.Status;
@@ -19,7 +19,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  * sees each socket read.
  */
 final class InboundTraffic extends ChannelInboundHandlerAdapter {
-  private final SignsOfLife signs;
+  private final LivenessTracker signs;
   private final TickClock clock;
   private final ArrivingMessage packets; // socket reads since the last complete message
   // Whether the last response came from etcd. If not, socket reads may be a proxy's error page.

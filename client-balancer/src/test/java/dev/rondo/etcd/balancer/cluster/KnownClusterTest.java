@@ -27,14 +27,14 @@ class KnownClusterTest {
 
   @Test
   void aForeignEndpointIsSuspectWhicheverIdItReports() {
-    cluster.ledElsewhere(FOREIGN, FOREIGN_ID);
+    cluster.recordForeignEndpoint(FOREIGN, FOREIGN_ID);
 
     assertThat(cluster.suspects(UNSEEN_ID)).containsExactly(FOREIGN);
   }
 
   @Test
   void aForeignIdStaysSuspectAfterItsEndpointWasRemoved() {
-    cluster.ledElsewhere(FOREIGN, FOREIGN_ID);
+    cluster.recordForeignEndpoint(FOREIGN, FOREIGN_ID);
 
     cluster.endpointsChanged(Set.of(OWN, UNREACHED));
 
@@ -45,14 +45,14 @@ class KnownClusterTest {
   void aHostThatIsRestoredFirstRaisesNoSuspicion() {
     cluster.removeWitness(OWN);
 
-    cluster.ledElsewhere(OWN, UNSEEN_ID);
+    cluster.recordForeignEndpoint(OWN, UNSEEN_ID);
 
     assertThat(cluster.suspects(UNSEEN_ID)).isEmpty();
   }
 
   @Test
   void aSwitchToAnotherClusterEndsAllSuspicion() {
-    cluster.ledElsewhere(FOREIGN, FOREIGN_ID);
+    cluster.recordForeignEndpoint(FOREIGN, FOREIGN_ID);
 
     cluster.choose(UNSEEN_ID);
 

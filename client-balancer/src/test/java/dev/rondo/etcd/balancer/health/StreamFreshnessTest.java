@@ -85,7 +85,7 @@ class StreamFreshnessTest {
   /** Ticks on a busy line, through which no later confirmation comes. */
   private void burst(long confirmedAt, long from, long until) {
     for (long now = from; now <= until; now += 50) {
-      freshness.lineIsBusy(OptionalLong.of(at(confirmedAt)), at(now));
+      freshness.networkIsBusy(OptionalLong.of(at(confirmedAt)), at(now));
       freshness.tick(OptionalLong.of(at(confirmedAt)), confirmedAt, at(now));
     }
   }

@@ -33,7 +33,7 @@ class RoutingRulesTest {
   void eachVerdictHasItsActions(
       MemberVerdict verdict, String start, boolean holdsWrites, @Nullable String leaving) {
     assertThat(RoutingRules.mayStart(verdict)).isEqualTo(!start.equals("never"));
-    assertThat(RoutingRules.isSound(verdict)).isEqualTo(start.equals("preferred"));
+    assertThat(RoutingRules.isHealthy(verdict)).isEqualTo(start.equals("preferred"));
     assertThat(RoutingRules.holdsWritesBack(verdict)).isEqualTo(holdsWrites);
     assertThat(leaving(verdict, List.of(MemberVerdict.SLOW)))
         .isEqualTo(Objects.toString(leaving, ""));

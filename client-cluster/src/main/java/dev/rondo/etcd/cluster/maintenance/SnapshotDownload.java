@@ -11,7 +11,7 @@ import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
@@ -190,7 +190,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   private boolean shouldRetryWithNewToken(EtcdException failure) {
     return size == 0
         && !isDone()
-        && tokenRenewals.tryAnother(failure.code(), TokenRefusal.MAX_TOKEN_RENEWALS);
+        && tokenRenewals.tryAnother(failure.code(), TokenRejection.MAX_TOKEN_RENEWALS);
   }
 
   private Bytes checkedDigest() {

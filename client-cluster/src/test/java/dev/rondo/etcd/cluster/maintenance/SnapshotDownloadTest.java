@@ -15,7 +15,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.cluster.FakeClusterCalls;
 import dev.rondo.etcd.cluster.FakeStream;
 import dev.rondo.etcd.wire.ResponseHeader;
@@ -260,7 +260,7 @@ class SnapshotDownloadTest {
   @Test
   void failsIfTheTokenIsRejectedRepeatedlyOrDuringTheDownload() {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
-    for (int i = 0; i <= TokenRefusal.MAX_TOKEN_RENEWALS; i++) {
+    for (int i = 0; i <= TokenRejection.MAX_TOKEN_RENEWALS; i++) {
       assertThat(snapshot).isNotDone();
       stream().fail(failure(Code.INVALID_AUTH_TOKEN));
     }

@@ -48,7 +48,7 @@ final class BatchQueue {
   private final Deque<OutgoingBatch> inFlight = new ArrayDeque<>(4); // dropped after maxWait
   private int callsInFlight;
   private List<BatchedCall<?>> waiting = new ArrayList<>();
-  private @Nullable BatchSpace space; // null while no call waits
+  private @Nullable BatchCapacity space; // null while no call waits
   private long waitingSince;
 
   BatchQueue(BatchKind kind, BatchLimits limits) {
@@ -68,7 +68,7 @@ final class BatchQueue {
       return earlier == null ? List.of(release(now)) : List.of(earlier, release(now));
     }
     if (space == null) {
-      space = new BatchSpace(limits, kind);
+      space = new BatchCapacity(limits, kind);
       space.take(call.request());
       waitingSince = now;
     }

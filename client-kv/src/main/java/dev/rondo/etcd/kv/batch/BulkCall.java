@@ -166,7 +166,7 @@ public final class BulkCall<E, R, T> {
 
   private List<Element<R>> takeBatch(WriteSender sender, Element<R> first, BatchKind kind) {
     List<Element<R>> batch = new ArrayList<>();
-    BatchSpace space = new BatchSpace(limits, kind);
+    BatchCapacity space = new BatchCapacity(limits, kind);
     for (Element<R> element = first; element != null; element = peek()) {
       boolean isBatchable = element.request().isBatchable(sender);
       if (mustWait(element)

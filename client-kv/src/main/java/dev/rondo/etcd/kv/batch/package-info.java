@@ -7,7 +7,7 @@
  *
  * <ul>
  *   <li>Which calls may share a transaction? See {@code KeyRequest}, {@code BatchKind} and {@code
- *       BatchSpace}.
+ *       BatchCapacity}.
  *   <li>When does a call wait? See {@code BatchQueue}.
  *   <li>What happens to a call if its batch fails? See {@code Batch}.
  *   <li>How do {@code putAll}, {@code getAll} and {@code deleteAll} work? See {@code BulkCall}.

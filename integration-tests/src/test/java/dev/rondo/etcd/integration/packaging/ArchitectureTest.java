@@ -222,7 +222,7 @@ class ArchitectureTest {
 
   @Test
   void onlyTheListedReporterClassesAccessHealthEvidence() {
-    String evidence = ".*\\.health\\.(MemberEvidence|SignsOfLife|Confirmations).*";
+    String evidence = ".*\\.health\\.(MemberEvidence|LivenessTracker|Confirmations).*";
 
     assertThat(
             accessesTo(evidence)
@@ -257,7 +257,7 @@ class ArchitectureTest {
 
   @Test
   void theHealthRulesDependOnlyOnValueClasses() {
-    String judge = ".*\\.health\\.(Judge|\\w+Rules|LoginPatience|Assessment).*";
+    String judge = ".*\\.health\\.(Judge|\\w+Rules|LoginTimeouts|Assessment).*";
     String values =
         ".*\\.(MemberEvidence|ConnectionState|Ruling|Liveness|Lag|WantedAction|MemberVerdict|MemberKey|Limits).*";
 

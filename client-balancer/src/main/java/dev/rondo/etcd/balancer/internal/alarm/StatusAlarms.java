@@ -45,7 +45,7 @@ public final class StatusAlarms {
    * Returns the IDs of the members for which a {@code CORRUPT} alarm has been raised. The ID 0
    * stands for the whole cluster.
    */
-  public static List<MemberId> accusedMembers(List<AlarmMember> alarms) {
+  public static List<MemberId> membersWithCorruptAlarm(List<AlarmMember> alarms) {
     return alarms.stream()
         .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
         .map(alarm -> MemberId.of(alarm.getMemberID()))

@@ -30,7 +30,7 @@ final class CacheContents {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile List<CacheNotifier> notifiers = List.of(); // written under the lock
   private volatile boolean isTerminated; // closed or ended; written under the lock
-  private volatile @Nullable HeldSnapshot latest; // written under the lock
+  private volatile @Nullable TreeSnapshot latest; // written under the lock
   private volatile boolean isOutdated; // the store was replaced; written under the lock
   private volatile boolean isChanging; // an update is in progress; set under the lock
 
@@ -42,7 +42,7 @@ final class CacheContents {
    * Returns the latest snapshot; null before the first load, and once the cache is closed or has
    * ended.
    */
-  @Nullable HeldSnapshot latest() {
+  @Nullable TreeSnapshot latest() {
     return latest;
   }
 
@@ -50,7 +50,7 @@ final class CacheContents {
    * Returns the latest snapshot; null if there is none, or if etcd's store has been replaced since
    * it was loaded.
    */
-  @Nullable HeldSnapshot current() {
+  @Nullable TreeSnapshot current() {
     return isOutdated ? null : latest;
   }
 
@@ -69,7 +69,7 @@ final class CacheContents {
 
   /** Returns the revision of the latest snapshot; {@link Revision#NONE} if there is none. */
   Revision revision() {
-    HeldSnapshot held = latest;
+    TreeSnapshot held = latest;
     return held == null ? Revision.NONE : held.revision();
   }
 
@@ -78,7 +78,7 @@ final class CacheContents {
    * itself. This keeps a reload from holding unchanged keys in memory twice.
    */
   KeyValue known(KeyValue kv) {
-    HeldSnapshot held = current();
+    TreeSnapshot held = current();
     KeyValue known = held == null ? null : held.keys().get(kv.key());
     return known != null && known.modRevision().equals(kv.modRevision()) ? known : kv;
   }
@@ -87,8 +87,8 @@ final class CacheContents {
    * Replaces the contents with a freshly loaded snapshot. Returns false and changes nothing if the
    * cache is closed or has ended, or if the snapshot is older than contents that are still valid.
    */
-  boolean load(HeldSnapshot loaded) {
-    HeldSnapshot before = beginChange();
+  boolean load(TreeSnapshot loaded) {
+    TreeSnapshot before = beginChange();
     try {
       if (isTerminated || (!isOutdated && loaded.revision().compareTo(revision()) < 0)) {
         return false;
@@ -96,7 +96,7 @@ final class CacheContents {
       if (before == null) {
         publish(null, loaded, mirror == null ? List.of() : asPuts(loaded), true);
       } else {
-        HeldSnapshot after = loaded.after(before);
+        TreeSnapshot after = loaded.after(before);
         publish(before, after, after.since(before), true);
       }
       return true;
@@ -105,7 +105,7 @@ final class CacheContents {
     }
   }
 
-  private static List<CacheChange> asPuts(HeldSnapshot first) {
+  private static List<CacheChange> asPuts(TreeSnapshot first) {
     return first.keys().values().stream()
         .<CacheChange>map(kv -> new CacheChange.Put(kv, Optional.empty()))
         .toList();
@@ -116,7 +116,7 @@ final class CacheContents {
    * include are ignored.
    */
   void apply(List<WatchEvent> events) {
-    HeldSnapshot before = beginChange();
+    TreeSnapshot before = beginChange();
     try {
       Revision last = events.get(events.size() - 1).revision();
       if (before != null && last.compareTo(before.revision()) > 0) {
@@ -129,10 +129,10 @@ final class CacheContents {
   }
 
   /**
-   * Returns the latest snapshot, and disables {@link #advance(HeldSnapshot, Revision)} until {@code
+   * Returns the latest snapshot, and disables {@link #advance(TreeSnapshot, Revision)} until {@code
    * isChanging} is cleared, so that other threads cannot advance the revision during the update.
    */
-  private @Nullable HeldSnapshot beginChange() {
+  private @Nullable TreeSnapshot beginChange() {
     lock.lock();
     try {
       isChanging = true;
@@ -147,8 +147,8 @@ final class CacheContents {
    * the application's codec. Only then do readers and listeners see the snapshot.
    */
   private void publish(
-      @Nullable HeldSnapshot before,
-      HeldSnapshot after,
+      @Nullable TreeSnapshot before,
+      TreeSnapshot after,
       List<CacheChange> changes,
       boolean isDifference) {
     if (mirror != null) {
@@ -185,7 +185,7 @@ final class CacheContents {
   void advance(Revision revision) {
     lock.lock();
     try {
-      HeldSnapshot held = latest;
+      TreeSnapshot held = latest;
       if (held != null && revision.compareTo(held.revision()) > 0) {
         latest = held.at(revision);
       }
@@ -198,10 +198,10 @@ final class CacheContents {
    * Advances the revision without changing any key, but only if the contents have not been updated
    * since the snapshot {@code before}, and no update is in progress.
    */
-  void advance(HeldSnapshot before, Revision revision) {
+  void advance(TreeSnapshot before, Revision revision) {
     lock.lock();
     try {
-      HeldSnapshot held = latest;
+      TreeSnapshot held = latest;
       if (!isChanging && held != null && held.number() == before.number()) {
         advance(revision);
       }
@@ -213,7 +213,7 @@ final class CacheContents {
   /** Adds a listener; returns null if the cache is closed or has ended. */
   @Nullable CacheNotifier listen(CacheListener listener, Executor executor) {
     CacheNotifier notifier;
-    HeldSnapshot held;
+    TreeSnapshot held;
     lock.lock();
     try {
       if (isTerminated) {

@@ -39,14 +39,14 @@ final class CacheNotifier implements CacheSubscription {
   private final SerialExecutor callbacks;
   private final AtomicBoolean isScheduled = new AtomicBoolean(); // deliverAll is pending
   private volatile boolean isClosed;
-  private volatile @Nullable HeldSnapshot start; // for onStart; null until begin and after delivery
+  private volatile @Nullable TreeSnapshot start; // for onStart; null until begin and after delivery
 
   private final ReentrantLock lock = new ReentrantLock(); // acquire after the lock of contents
   private final Deque<CacheBatch> waiting = new ArrayDeque<>(); // guarded by lock
   private int changes; // in the queue; guarded by lock
   private long bytes; // in the queue; guarded by lock
   private long deliveredNumber; // snapshot number after all queued batches; guarded by lock
-  private @Nullable HeldSnapshot differenceBase; // base for a pending difference; guarded by lock
+  private @Nullable TreeSnapshot differenceBase; // base for a pending difference; guarded by lock
 
   CacheNotifier(CacheContents contents, CacheListener listener, Executor executor) {
     this.contents = contents;
@@ -55,7 +55,7 @@ final class CacheNotifier implements CacheSubscription {
   }
 
   /** Queues the first snapshot, to be delivered after {@link #wake}. Called once. */
-  void begin(HeldSnapshot first) {
+  void begin(TreeSnapshot first) {
     lock.lock();
     try {
       start = first;
@@ -69,7 +69,7 @@ final class CacheNotifier implements CacheSubscription {
    * Queues the batch that leads from {@code before} to {@code after}, to be delivered after {@link
    * #wake}.
    */
-  void offer(HeldSnapshot before, HeldSnapshot after, CacheBatch batch) {
+  void offer(TreeSnapshot before, TreeSnapshot after, CacheBatch batch) {
     lock.lock();
     try {
       if (differenceBase != null || after.number() <= deliveredNumber) {
@@ -110,7 +110,7 @@ final class CacheNotifier implements CacheSubscription {
 
   private void deliverAll() {
     isScheduled.set(false); // reset first, so that later batches schedule another delivery
-    HeldSnapshot first = start;
+    TreeSnapshot first = start;
     if (first != null) {
       start = null;
       call(() -> listener.onStart(first), () -> "");
@@ -134,8 +134,8 @@ final class CacheNotifier implements CacheSubscription {
    * returns the difference that replaces them.
    */
   private Optional<CacheBatch> next() {
-    HeldSnapshot from;
-    HeldSnapshot to;
+    TreeSnapshot from;
+    TreeSnapshot to;
     lock.lock();
     try {
       CacheBatch first = waiting.poll();

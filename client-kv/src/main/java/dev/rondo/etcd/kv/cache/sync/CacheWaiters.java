@@ -79,7 +79,7 @@ final class CacheWaiters {
    */
   CompletableFuture<CacheSnapshot> whenAtLeast(Revision revision, Executor completion) {
     Objects.requireNonNull(revision, "revision");
-    HeldSnapshot now = current();
+    TreeSnapshot now = current();
     if (now != null && now.revision().compareTo(revision) >= 0) {
       return CompletableFuture.completedFuture(now);
     }
@@ -99,7 +99,7 @@ final class CacheWaiters {
    * it was loaded. This method also checks the connection's store epoch, because the response to
    * the caller's own write can reveal a replaced store before the watch notices it.
    */
-  @Nullable HeldSnapshot current() {
+  @Nullable TreeSnapshot current() {
     return loadedEpoch == calls.history().latest().epoch() ? contents.current() : null;
   }
 
@@ -133,7 +133,7 @@ final class CacheWaiters {
   }
 
   private void advanced() {
-    HeldSnapshot now = current();
+    TreeSnapshot now = current();
     for (Waiter first = waiting.peek();
         now != null && first != null && first.revision.compareTo(now.revision()) <= 0;
         first = waiting.peek()) {
@@ -150,7 +150,7 @@ final class CacheWaiters {
   }
 
   private Duration readDelay() {
-    HeldSnapshot now = current();
+    TreeSnapshot now = current();
     if (!isReadNext || now == null) {
       return Duration.ZERO;
     }
@@ -161,7 +161,7 @@ final class CacheWaiters {
 
   private void requestProgress() {
     progressTimer = null;
-    HeldSnapshot now = current();
+    TreeSnapshot now = current();
     if (isReadNext && now != null) {
       read(now);
     } else {
@@ -175,7 +175,7 @@ final class CacheWaiters {
    * Asks etcd whether the range has changed since the snapshot {@code now}. If it has not, the
    * cache advances to etcd's revision. If it has, the watch will deliver the changes.
    */
-  private void read(HeldSnapshot now) {
+  private void read(TreeSnapshot now) {
     CompletableFuture<Revision> asked = range.unchangedUntil(now.revision(), now.keys().size());
     read = asked;
     var unused =
@@ -185,7 +185,7 @@ final class CacheWaiters {
 
   private void readCompleted(
       CompletableFuture<Revision> asked,
-      HeldSnapshot before,
+      TreeSnapshot before,
       @Nullable Revision until,
       @Nullable Throwable failure) {
     if (read != asked) {

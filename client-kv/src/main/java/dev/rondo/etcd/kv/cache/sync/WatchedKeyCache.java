@@ -157,7 +157,7 @@ public final class WatchedKeyCache implements KeyCache {
 
   /** Returns the status; empty if the cache was closed or has ended. */
   Optional<CacheStatus> status() {
-    HeldSnapshot held = contents.latest();
+    TreeSnapshot held = contents.latest();
     CacheState state = state();
     if (state == CacheState.ENDED || state == CacheState.CLOSED) {
       return Optional.empty();
@@ -327,7 +327,7 @@ public final class WatchedKeyCache implements KeyCache {
         load(page);
       } else if (first instanceof WatchEvent.Change) {
         contents.apply(batch.events());
-        HeldSnapshot now = contents.latest();
+        TreeSnapshot now = contents.latest();
         if (now != null) {
           requireWithinLimits(now.keys().size(), now.bytes());
         }
@@ -351,7 +351,7 @@ public final class WatchedKeyCache implements KeyCache {
         bytes += RangeReader.size(kv);
       }
       if (requireWithinLimits(loaded.size() + page.remaining(), bytes) && page.isLast()) {
-        contents.load(new HeldSnapshot(TreePMap.fromSortedMap(loaded), bytes, page.revision()));
+        contents.load(new TreeSnapshot(TreePMap.fromSortedMap(loaded), bytes, page.revision()));
         waiters.loaded();
         loaded = new TreeMap<>();
       }

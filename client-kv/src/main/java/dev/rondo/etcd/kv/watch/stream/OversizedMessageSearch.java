@@ -25,27 +25,27 @@ final class OversizedMessageSearch {
   private static final int REQUIRED_FAILURES = 3;
 
   /** A group of watches that may share a stream with each other, but not with any other watch. */
-  static final class Half {
+  static final class IsolatedGroup {
     final boolean isFragmented;
 
-    private Half(boolean isFragmented) {
+    private IsolatedGroup(boolean isFragmented) {
       this.isFragmented = isFragmented;
     }
   }
 
-  private record SearchState(Half group, long next, int failures) {}
+  private record SearchState(IsolatedGroup group, long next, int failures) {}
 
   private final Map<ResumableWatch, SearchState> states = new HashMap<>();
 
   /** Returns the group in which the watch is isolated, or null if the watch is not isolated. */
-  @Nullable Half group(ResumableWatch watch) {
+  @Nullable IsolatedGroup group(ResumableWatch watch) {
     SearchState searchState = states.get(watch);
     return searchState == null ? null : searchState.group();
   }
 
   /** Puts the watches into a new group, whose stream will ask etcd for fragments. */
   void askForFragments(List<ResumableWatch> watches) {
-    Half group = new Half(true);
+    IsolatedGroup group = new IsolatedGroup(true);
     watches.forEach(watch -> states.put(watch, new SearchState(group, watch.next(), 0)));
   }
 
@@ -56,7 +56,8 @@ final class OversizedMessageSearch {
   void add(List<ResumableWatch> watches) {
     if (watches.size() == 1) {
       ResumableWatch alone = watches.get(0);
-      states.put(alone, new SearchState(new Half(true), alone.next(), failuresAlone(alone) + 1));
+      states.put(
+          alone, new SearchState(new IsolatedGroup(true), alone.next(), failuresAlone(alone) + 1));
       return;
     }
     int half = watches.size() / 2;
@@ -66,8 +67,8 @@ final class OversizedMessageSearch {
 
   /** Puts the watches into a new group, because they have disturbed their previous stream. */
   void isolate(List<ResumableWatch> watches) {
-    Half group =
-        new Half(
+    IsolatedGroup group =
+        new IsolatedGroup(
             watches.stream().map(this::group).anyMatch(was -> was != null && was.isFragmented));
     for (ResumableWatch watch : watches) {
       states.put(watch, new SearchState(group, watch.next(), failuresAlone(watch)));
@@ -87,7 +88,7 @@ final class OversizedMessageSearch {
   }
 
   /** Ends the isolation of a group whose stream has had no oversized message for a while. */
-  void clear(Half group) {
+  void clear(IsolatedGroup group) {
     states.values().removeIf(searchState -> searchState.group() == group);
   }
 

@@ -309,7 +309,7 @@ final class ResumableWatch {
   void refused(WatchStream by, EtcdException failure) {
     Code code = failure.code();
     if (attempts.tryAnotherToken(code)) {
-      by.tokenRefused(code);
+      by.tokenRejected(code);
       failed(failure);
     } else if (code == Code.PERMISSION_DENIED && attempts.tryCheckDenial()) {
       disconnected(failure);
@@ -345,7 +345,7 @@ final class ResumableWatch {
       return;
     }
     if (failure == null) {
-      by.tokenRefused(Code.INVALID_AUTH_TOKEN);
+      by.tokenRejected(Code.INVALID_AUTH_TOKEN);
     }
     manager.retryLater(this);
   }

@@ -7,7 +7,7 @@ import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
@@ -69,7 +69,9 @@ final class WatchAttempts {
     String operation = Rpcs.Watch.STREAM.operation();
     String detail = "the watch was not created within " + DurationText.of(limit);
     EtcdException late = calls.timedOut(operation, WriteOutcome.NOT_APPLIED, detail, lastFailure);
-    if (lastFailure != null && tokenRenewals.wasNewTokenRefused() && !calls.hasAcceptedPassword()) {
+    if (lastFailure != null
+        && tokenRenewals.wasNewTokenRejected()
+        && !calls.hasAcceptedPassword()) {
       late =
           EtcdException.of(
               lastFailure.code(), late.outcome(), operation, late.reason(), lastFailure);
@@ -185,8 +187,8 @@ final class WatchAttempts {
    */
   boolean waitsForCredentials(Code code) {
     boolean isTokenAwaited =
-        TokenRefusal.isTokenRefused(code)
-            && calls.maxTokenRenewals() == TokenRefusal.UNLIMITED_RENEWALS;
+        TokenRejection.isTokenRejected(code)
+            && calls.maxTokenRenewals() == TokenRejection.UNLIMITED_RENEWALS;
     return isHandedOut && (code == Code.AUTH_FAILED || isTokenAwaited);
   }
 
@@ -196,7 +198,7 @@ final class WatchAttempts {
    * because another member may accept the token.
    */
   boolean tryAnotherToken(Code code) {
-    int least = isHandedOut ? TokenRefusal.MAX_TOKEN_RENEWALS : 0;
+    int least = isHandedOut ? TokenRejection.MAX_TOKEN_RENEWALS : 0;
     return tokenRenewals.tryAnother(code, Math.max(calls.maxTokenRenewals(), least));
   }
 
@@ -205,6 +207,6 @@ final class WatchAttempts {
    * mean that the token has expired, so each check counts towards the limit on token renewals.
    */
   boolean tryCheckDenial() {
-    return tokenRenewals.tryAnother(Code.INVALID_AUTH_TOKEN, TokenRefusal.MAX_TOKEN_RENEWALS);
+    return tokenRenewals.tryAnother(Code.INVALID_AUTH_TOKEN, TokenRejection.MAX_TOKEN_RENEWALS);
   }
 }

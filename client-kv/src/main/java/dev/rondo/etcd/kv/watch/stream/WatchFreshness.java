@@ -137,7 +137,7 @@ final class WatchFreshness {
   }
 
   /**
-   * Sets whether {@link CatchingUp} is holding back the watch's messages until a check has
+   * Sets whether {@link CatchUpGate} is holding back the watch's messages until a check has
    * finished.
    */
   void setHeldBack(boolean given) {

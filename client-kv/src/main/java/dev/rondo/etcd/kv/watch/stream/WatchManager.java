@@ -123,7 +123,7 @@ final class WatchManager implements AutoCloseable {
 
   /** Assigns a watch to a stream immediately. */
   void assign(ResumableWatch watch) {
-    OversizedMessageSearch.Half group = oversizedMessages.group(watch);
+    OversizedMessageSearch.IsolatedGroup group = oversizedMessages.group(watch);
     for (WatchStream stream : streams) {
       if (stream.hasRoom(group)) {
         stream.add(watch);
@@ -265,7 +265,7 @@ final class WatchManager implements AutoCloseable {
    * Called when the stream of an isolated group has run for a while without an oversized message.
    * The group's watches may then share streams with all other watches again.
    */
-  void searchEnded(OversizedMessageSearch.Half group) {
+  void searchEnded(OversizedMessageSearch.IsolatedGroup group) {
     oversizedMessages.clear(group);
   }
 

@@ -70,7 +70,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private final Map<Long, Created> created = new HashMap<>(); // by the server's watch ID
   private final CreationTimers creationTimers;
   private final MemberFixes fixes;
-  private final CatchingUp catchingUp;
+  private final CatchUpGate catchingUp;
   private final ProgressRequests progress;
   private final WatchMoves moves;
   private State state = State.OPEN;
@@ -79,7 +79,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all watch IDs that the server has assigned
   private long highestId = Long.MIN_VALUE;
-  private OversizedMessageSearch.@Nullable Half group; // null unless reserved for an isolated group
+  private OversizedMessageSearch.@Nullable IsolatedGroup
+      group; // null unless reserved for an isolated group
 
   /**
    * Opens a stream.
@@ -87,7 +88,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    * @param group the isolated group of watches for which this stream is reserved; null for a stream
    *     that serves watches that are not isolated
    */
-  WatchStream(WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable Half group) {
+  WatchStream(
+      WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable IsolatedGroup group) {
     this.manager = manager;
     this.group = group;
     this.creationTimers = new CreationTimers(manager.tasks(), creations, this);
@@ -95,7 +97,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     var method = isFragmented() ? Rpcs.Watch.STREAM : Rpcs.Watch.STREAM.limitedTo(limit);
     this.rpc = calls.open(method, manager.tasks()::executeInline, this);
     this.fixes = new MemberFixes(manager, rpc, creations::usesRequestedIds);
-    this.catchingUp = new CatchingUp(manager, this, fixes);
+    this.catchingUp = new CatchUpGate(manager, this, fixes);
     this.progress = new ProgressRequests(manager, rpc, fixes, created.values(), this::endSearch);
     this.moves = new WatchMoves(manager, created.values(), progress);
     requestMessages();
@@ -105,7 +107,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    * Returns whether the stream accepts another watch from the given isolated group. Pass null for a
    * watch that is not isolated.
    */
-  boolean hasRoom(OversizedMessageSearch.@Nullable Half of) {
+  boolean hasRoom(OversizedMessageSearch.@Nullable IsolatedGroup of) {
     return state == State.OPEN && of == group && live < MAX_WATCHES;
   }
 
@@ -185,8 +187,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   /**
    * Stops accepting watches, because the server has rejected this stream's authentication token.
    */
-  void tokenRefused(Code code) {
-    rpc.tokenRefused(code);
+  void tokenRejected(Code code) {
+    rpc.tokenRejected(code);
     if (state != State.OVER) {
       state = State.RETIRED;
       releaseWaiting();
@@ -321,7 +323,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     return rpc.isStale();
   }
 
-  /** Handles a message that has just arrived, or that {@link CatchingUp} had held back. */
+  /** Handles a message that has just arrived, or that {@link CatchUpGate} had held back. */
   void receive(WatchResponse response) {
     if (state == State.OVER || catchingUp.holdsBack(response, created.get(response.getWatchId()))) {
       return;

@@ -24,10 +24,10 @@ class CacheContentsTest {
     return List.of(new WatchEvent.Put(kv(key, revision), Optional.empty()));
   }
 
-  private HeldSnapshot load(long revision) {
+  private TreeSnapshot load(long revision) {
     KeyValue kv = kv("a", 1);
     var loaded =
-        new HeldSnapshot(TreePMap.singleton(kv.key(), kv), kv.key().size(), Revision.of(revision));
+        new TreeSnapshot(TreePMap.singleton(kv.key(), kv), kv.key().size(), Revision.of(revision));
     assertThat(held.load(loaded)).isTrue();
     return loaded;
   }
@@ -49,14 +49,14 @@ class CacheContentsTest {
 
     held.advance(Revision.of(3));
 
-    assertThat(held.load(new HeldSnapshot(TreePMap.empty(), 0, Revision.of(4)))).isFalse();
+    assertThat(held.load(new TreeSnapshot(TreePMap.empty(), 0, Revision.of(4)))).isFalse();
     assertThat(held.revision()).isEqualTo(Revision.of(5));
     assertThat(held.latest().map()).hasSize(1);
   }
 
   @Test
   void advancesTheRevisionOnlyIfTheVerifiedSnapshotIsStillCurrent() {
-    HeldSnapshot before = load(2);
+    TreeSnapshot before = load(2);
     held.apply(put("b", 3));
 
     held.advance(before, Revision.of(9));
@@ -73,7 +73,7 @@ class CacheContentsTest {
     held.apply(put("b", 3));
     held.advance(Revision.of(9));
 
-    assertThat(held.load(new HeldSnapshot(TreePMap.empty(), 0, Revision.of(4)))).isFalse();
+    assertThat(held.load(new TreeSnapshot(TreePMap.empty(), 0, Revision.of(4)))).isFalse();
     assertThat(held.latest()).isNull();
   }
 }

@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
@@ -52,7 +52,7 @@ public final class FakeWatchServer extends FakeCalls {
   public final List<FakeWatchStream> fakeWatchStreams = new ArrayList<>();
   public final List<RangeRequest> reads = new ArrayList<>();
   public final Deque<EtcdException> readFailures = new ArrayDeque<>(); // of the next reads
-  int maxTokenRenewals = TokenRefusal.MAX_TOKEN_RENEWALS;
+  int maxTokenRenewals = TokenRejection.MAX_TOKEN_RENEWALS;
   public final Set<Endpoint> down = new HashSet<>(); // end every stream
   public final Set<Endpoint> silent = new HashSet<>(); // answer nothing
   public boolean isConnected = true;
@@ -183,7 +183,7 @@ public final class FakeWatchServer extends FakeCalls {
     private final RestoreDetector.StorePosition begun = history().latest();
     private int credit;
     public boolean isOver;
-    public boolean isTokenRefused;
+    public boolean isTokenRejected;
     public String cancelled = "";
 
     public FakeWatchStream(
@@ -372,8 +372,8 @@ public final class FakeWatchServer extends FakeCalls {
     }
 
     @Override
-    public void tokenRefused(Code code) {
-      isTokenRefused = true;
+    public void tokenRejected(Code code) {
+      isTokenRejected = true;
     }
 
     @Override

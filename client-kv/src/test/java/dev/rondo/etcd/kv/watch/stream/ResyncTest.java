@@ -9,7 +9,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -236,7 +236,7 @@ class ResyncTest {
 
   @Test
   void keepsRetryingARejectedTokenIfTokenRenewalsAreUnlimited() {
-    server.maxTokenRenewals = TokenRefusal.UNLIMITED_RENEWALS;
+    server.maxTokenRenewals = TokenRejection.UNLIMITED_RENEWALS;
     server.readFailures.add(failure(Code.INVALID_AUTH_TOKEN));
     Watch watch = start(100).join();
     server.refusal = request -> "etcdserver: invalid auth token";

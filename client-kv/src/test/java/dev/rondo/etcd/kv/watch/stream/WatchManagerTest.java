@@ -14,7 +14,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -679,8 +679,8 @@ class WatchManagerTest {
 
     assertThat(refused).isCompleted();
     assertThat(server.open()).hasSize(2);
-    assertThat(server.fakeWatchStreams.get(0).isTokenRefused).isTrue();
-    assertThat(server.fakeWatchStreams.get(1).isTokenRefused).isFalse();
+    assertThat(server.fakeWatchStreams.get(0).isTokenRejected).isTrue();
+    assertThat(server.fakeWatchStreams.get(1).isTokenRejected).isFalse();
     assertThat(recordingWatchListener.events).as("no break").isEmpty();
   }
 
@@ -692,7 +692,7 @@ class WatchManagerTest {
     given.advance(ofSeconds(8));
 
     assertThat(WatchFixture.exception(refused).code()).isEqualTo(Code.INVALID_AUTH_TOKEN);
-    assertThat(server.fakeWatchStreams).hasSize(1 + TokenRefusal.MAX_TOKEN_RENEWALS);
+    assertThat(server.fakeWatchStreams).hasSize(1 + TokenRejection.MAX_TOKEN_RENEWALS);
     assertThat(server.open()).isEmpty();
   }
 

@@ -67,7 +67,7 @@ public final class SteadyPuts implements SeededWorkload {
                     status ->
                         status.endpoint().toString().equals(silent)
                             && status.state() == EndpointStatus.State.CONNECTED
-                            && !RoutingRules.isSound(status.verdict()));
+                            && !RoutingRules.isHealthy(status.verdict()));
     if (isKept) {
       application.progress.check(Promise.DISCONNECT, keptSince);
     } else {

@@ -12,7 +12,7 @@ import dev.rondo.etcd.balancer.limits.Uploads;
  * may report on any thread. Health checks, elections and ticks are handled in gRPC's
  * synchronization context.
  */
-public final class SignsOfLife {
+public final class LivenessTracker {
   private final TickClock clock;
   private final Uploads uploads;
   private final ResponseTime time = new ResponseTime();
@@ -26,7 +26,7 @@ public final class SignsOfLife {
   private HealthReply healthReply = HealthReply.NOT_ASKED;
   private boolean hasNewLeader;
 
-  SignsOfLife(TickClock clock) {
+  LivenessTracker(TickClock clock) {
     this.clock = clock;
     this.uploads = new Uploads(clock::nanoTime);
     this.heardAt = clock.nanoTime();

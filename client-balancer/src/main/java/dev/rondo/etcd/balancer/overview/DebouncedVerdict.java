@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class counts samples instead of elapsed time, so that no member is blamed when the
  * client's own process has been paused.
  */
-final class LastingVerdict {
+final class DebouncedVerdict {
   /** The time between two samples. */
   static final Duration INTERVAL = Duration.ofMillis(500);
 
@@ -30,7 +30,7 @@ final class LastingVerdict {
   private int healthyInARow;
   private int faultScore;
 
-  LastingVerdict(MemberSample first) {
+  DebouncedVerdict(MemberSample first) {
     this.latest = first;
   }
 
@@ -41,7 +41,7 @@ final class LastingVerdict {
   void update(MemberSample now) {
     sameInARow = now.hasSameCauseAs(latest) ? sameInARow : 0;
     latest = now;
-    if (lasting == null ? now.isSound() : now.hasSameCauseAs(lasting)) {
+    if (lasting == null ? now.isHealthy() : now.hasSameCauseAs(lasting)) {
       lasting = now;
     }
   }
@@ -49,9 +49,9 @@ final class LastingVerdict {
   /** Counts the current verdict as one sample. */
   void count() {
     sameInARow++;
-    healthyInARow = latest.isSound() ? healthyInARow + 1 : 0;
+    healthyInARow = latest.isHealthy() ? healthyInARow + 1 : 0;
     faultScore =
-        isFaulty() ? 0 : Math.max(0, faultScore + (latest.isSound() ? -1 : UNHEALTHY_WEIGHT));
+        isFaulty() ? 0 : Math.max(0, faultScore + (latest.isHealthy() ? -1 : UNHEALTHY_WEIGHT));
     if (sameInARow >= SAMPLES
         || faultScore >= SAMPLES * UNHEALTHY_WEIGHT
         || (isFaulty() && healthyInARow >= SAMPLES)) {
@@ -69,7 +69,7 @@ final class LastingVerdict {
 
   /** Returns whether the lasting verdict is unhealthy. */
   boolean isFaulty() {
-    return lasting != null && !lasting.isSound();
+    return lasting != null && !lasting.isHealthy();
   }
 
   /** Returns whether the current verdict has been the same for at least {@code samples} samples. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Accessed only by tasks of the {@link WatchManager}.
  */
-final class CatchingUp {
+final class CatchUpGate {
   /**
    * The minimum interval between two history checks, which is ignored while a message is being held
    * back. The interval is short because a compaction that happens before the check ends the watch.
@@ -60,7 +60,7 @@ final class CatchingUp {
   private @Nullable CompletableFuture<Long> reads; // of the last history check
   private @Nullable Timer intervalTimer; // null once the interval since the last check has passed
 
-  CatchingUp(WatchManager manager, WatchStream stream, MemberFixes member) {
+  CatchUpGate(WatchManager manager, WatchStream stream, MemberFixes member) {
     this.manager = manager;
     this.stream = stream;
     this.member = member;

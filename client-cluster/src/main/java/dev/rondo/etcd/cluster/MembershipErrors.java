@@ -9,8 +9,8 @@ import dev.rondo.etcd.api.WriteOutcome;
  * because the step would be unsafe or is not possible yet. The step has not been sent to etcd, so
  * the outcome is always {@code NOT_APPLIED}.
  */
-final class Refusals {
-  private Refusals() {}
+final class MembershipErrors {
+  private MembershipErrors() {}
 
   static EtcdException of(Code code, String operation, String detail) {
     return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, null);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests watches that start in the past, on servers that may not report a compaction. */
-class CatchingUpTest {
+class CatchUpGateTest {
   private final WatchFixture given = new WatchFixture();
   private final FakeWatchServer server = given.server;
   private final WatchFixture.RecordingWatchListener heard =

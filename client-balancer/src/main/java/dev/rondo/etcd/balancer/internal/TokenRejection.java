@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.Code;
  * Recognizes the errors with which etcd rejects an authentication token, and defines how often the
  * client then tries a new token.
  */
-public final class TokenRefusal {
+public final class TokenRejection {
   /**
    * Limits how many times in a row a call or stream may request a new token. A few rejections are
    * normal and should not fail a call: each change of users, roles or permissions invalidates
@@ -21,12 +21,12 @@ public final class TokenRefusal {
    */
   public static final int UNLIMITED_RENEWALS = Integer.MAX_VALUE;
 
-  private TokenRefusal() {}
+  private TokenRejection() {}
 
   /**
    * Returns whether {@code code} means that the request's token was invalid, outdated or missing.
    */
-  public static boolean isTokenRefused(Code code) {
+  public static boolean isTokenRejected(Code code) {
     return switch (code) {
       case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, USER_EMPTY -> true;
       default -> false;

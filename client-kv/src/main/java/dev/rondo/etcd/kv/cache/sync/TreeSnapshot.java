@@ -20,7 +20,7 @@ import org.pcollections.TreePMap;
  * The implementation of {@link CacheSnapshot}. The keys are in a persistent tree, which shares its
  * unchanged nodes with earlier and later snapshots.
  */
-final class HeldSnapshot implements CacheSnapshot {
+final class TreeSnapshot implements CacheSnapshot {
   private final TreePMap<Bytes, KeyValue> keys;
   private final long bytes;
   private final Revision revision;
@@ -31,11 +31,11 @@ final class HeldSnapshot implements CacheSnapshot {
    *
    * @param bytes the total {@linkplain RangeReader#size size} of all keys and values
    */
-  HeldSnapshot(TreePMap<Bytes, KeyValue> keys, long bytes, Revision revision) {
+  TreeSnapshot(TreePMap<Bytes, KeyValue> keys, long bytes, Revision revision) {
     this(keys, bytes, revision, 0);
   }
 
-  private HeldSnapshot(TreePMap<Bytes, KeyValue> keys, long bytes, Revision revision, long number) {
+  private TreeSnapshot(TreePMap<Bytes, KeyValue> keys, long bytes, Revision revision, long number) {
     this.keys = keys;
     this.bytes = bytes;
     this.revision = revision;
@@ -43,13 +43,13 @@ final class HeldSnapshot implements CacheSnapshot {
   }
 
   /** Returns a snapshot with the same keys at a later revision. */
-  HeldSnapshot at(Revision later) {
-    return new HeldSnapshot(keys, bytes, later, number);
+  TreeSnapshot at(Revision later) {
+    return new TreeSnapshot(keys, bytes, later, number);
   }
 
   /** Returns a copy of this snapshot that is numbered as the successor of {@code before}. */
-  HeldSnapshot after(HeldSnapshot before) {
-    return new HeldSnapshot(keys, bytes, revision, before.number + 1);
+  TreeSnapshot after(TreeSnapshot before) {
+    return new TreeSnapshot(keys, bytes, revision, before.number + 1);
   }
 
   /**
@@ -58,7 +58,7 @@ final class HeldSnapshot implements CacheSnapshot {
    *
    * @param changes an output list, to which the changes made by the applied events are added
    */
-  HeldSnapshot with(List<WatchEvent> events, List<CacheChange> changes) {
+  TreeSnapshot with(List<WatchEvent> events, List<CacheChange> changes) {
     TreePMap<Bytes, KeyValue> after = keys;
     long size = bytes;
     Revision last = revision;
@@ -79,7 +79,7 @@ final class HeldSnapshot implements CacheSnapshot {
         changes.add(new CacheChange.Delete(prevKv.get(), last));
       }
     }
-    return new HeldSnapshot(after, size, last, number + 1);
+    return new TreeSnapshot(after, size, last, number + 1);
   }
 
   /**
@@ -100,7 +100,7 @@ final class HeldSnapshot implements CacheSnapshot {
   }
 
   /** Returns the net changes that lead from {@code before} to this snapshot, in key order. */
-  List<CacheChange> since(HeldSnapshot before) {
+  List<CacheChange> since(TreeSnapshot before) {
     List<CacheChange> changes = new ArrayList<>();
     Iterator<KeyValue> rest = before.keys.values().iterator();
     KeyValue old = next(rest);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * gets its data from the leader. So if the member being replaced is the leader during a {@code
  * CORRUPT} alarm, this class moves the leadership to another member before the new member starts.
  */
-final class CorruptLeader implements AutoCloseable {
+final class CorruptLeaderCheck implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterClient.class);
 
   private final Calls client;
@@ -33,7 +33,7 @@ final class CorruptLeader implements AutoCloseable {
    *     share it, but open their own connection after the {@link MemberAdded} event, because the
    *     listener may change the client's endpoints or certificates when it handles that event.
    */
-  CorruptLeader(Calls client, MemberConnection connection) {
+  CorruptLeaderCheck(Calls client, MemberConnection connection) {
     this.client = client;
     this.connection = connection;
   }
@@ -90,13 +90,13 @@ final class CorruptLeader implements AutoCloseable {
   }
 
   private static boolean hasCorruptAlarm(List<AlarmMember> alarms) {
-    return !StatusAlarms.accusedMembers(alarms).isEmpty();
+    return !StatusAlarms.membersWithCorruptAlarm(alarms).isEmpty();
   }
 
   private void checkAndMoveLeadership(Member leaving, List<Member> members) {
     MemberStatuses statuses = connection.statuses(members).withLeader();
     if (statuses.leader().isNone()) {
-      throw Refusals.of(
+      throw MembershipErrors.of(
           Code.NO_LEADER,
           MembershipChange.REPLACE,
           "cannot check for a CORRUPT alarm, because no responding member has a leader."
@@ -126,7 +126,7 @@ final class CorruptLeader implements AutoCloseable {
     List<Member> unaccused =
         otherVoters.stream().filter(voter -> !accused.contains(voter.id())).toList();
     if (unaccused.isEmpty()) {
-      throw Refusals.of(
+      throw MembershipErrors.of(
           Code.CORRUPT,
           MembershipChange.REPLACE,
           risk
@@ -139,7 +139,7 @@ final class CorruptLeader implements AutoCloseable {
         .findFirst()
         .orElseThrow(
             () ->
-                Refusals.of(
+                MembershipErrors.of(
                     Code.UNHEALTHY,
                     MembershipChange.REPLACE,
                     risk

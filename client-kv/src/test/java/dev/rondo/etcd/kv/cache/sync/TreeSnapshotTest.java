@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 /** A snapshot of a cache, beside a {@link TreeMap} to which the same is done. */
-class HeldSnapshotTest {
+class TreeSnapshotTest {
   private static Bytes key(int number) {
     return Bytes.utf8("key%05d".formatted(number));
   }
@@ -36,8 +36,8 @@ class HeldSnapshotTest {
         key(number), Bytes.utf8("value"), Revision.of(1), Revision.of(revision), 1, LeaseId.NONE);
   }
 
-  private static HeldSnapshot snapshot(NavigableMap<Bytes, KeyValue> tree) {
-    return new HeldSnapshot(TreePMap.fromSortedMap(tree), bytes(tree), Revision.of(1));
+  private static TreeSnapshot snapshot(NavigableMap<Bytes, KeyValue> tree) {
+    return new TreeSnapshot(TreePMap.fromSortedMap(tree), bytes(tree), Revision.of(1));
   }
 
   private static long bytes(Map<Bytes, KeyValue> tree) {
@@ -60,12 +60,12 @@ class HeldSnapshotTest {
     var random = new Random(seed);
     var tree = new TreeMap<Bytes, KeyValue>();
     IntStream.range(0, size).forEach(i -> tree.put(key(2 * i), kv(2 * i, 1)));
-    HeldSnapshot snapshot = snapshot(tree);
+    TreeSnapshot snapshot = snapshot(tree);
 
     for (int round = 2; round < 30; round++) {
       Revision revision = Revision.of(round);
       var before = new TreeMap<>(tree);
-      HeldSnapshot old = snapshot;
+      TreeSnapshot old = snapshot;
       var events = new ArrayList<WatchEvent>();
       int first = random.nextInt(2 * size + 10);
       boolean isMassacre = random.nextInt(5) == 0;

@@ -12,7 +12,7 @@ import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
  * it at the same time. So only the first few tries follow each other quickly, and after that the
  * delay doubles with each try. Not thread-safe.
  */
-final class SearchPace {
+final class SearchBackoff {
   private final Scheduler scheduler;
   private final Budget budget;
   private int tries; // since the last restart
@@ -20,7 +20,7 @@ final class SearchPace {
   private long lastAt; // when the current delay started
   private double jitter = 1;
 
-  SearchPace(Scheduler scheduler) {
+  SearchBackoff(Scheduler scheduler) {
     this.scheduler = scheduler;
     this.lastAt = scheduler.nanoTime();
     this.budget = new Budget(SearchLimits.TRIES, scheduler::nanoTime);
@@ -44,7 +44,7 @@ final class SearchPace {
   }
 
   private int quickTries() {
-    return missingLeader != 0 ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
+    return missingLeader != 0 ? SearchLimits.QUICK_TRIES_FOR_LEADER : SearchLimits.QUICK_TRIES;
   }
 
   /** Resets the backoff to its shortest delay, but skips the quick tries. */
@@ -88,7 +88,7 @@ final class SearchPace {
   }
 
   private long slowPause() {
-    return Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries());
+    return Limits.doubled(SearchLimits.FIRST_BACKOFF, tries - quickTries());
   }
 
   /**

@@ -8,13 +8,13 @@ import java.util.Set;
  * Tracks the remaining capacity of a batch that is being filled, and the keys that it already
  * writes. Not thread-safe.
  */
-final class BatchSpace {
+final class BatchCapacity {
   private final Set<ByteString> written = new HashSet<>();
   private boolean isEmpty = true;
   private int operations;
   private int bytes;
 
-  BatchSpace(BatchLimits limits, BatchKind kind) {
+  BatchCapacity(BatchLimits limits, BatchKind kind) {
     this.operations = limits.operations(kind);
     this.bytes = limits.bytes();
   }

@@ -18,8 +18,8 @@ import java.util.List;
  * the default settings, a frozen member is probed after 300 ms, and the login fails over after 1.8
  * s, or after 4.3 s if the members seem busy.
  */
-final class LoginPatience {
-  private LoginPatience() {}
+final class LoginTimeouts {
+  private LoginTimeouts() {}
 
   /**
    * Returns the time until the login counts as a waiting call, so that its member is probed if it
