@@ -449,7 +449,7 @@ public class AsyncLeaseClient {
   }
 
   private EtcdException unconfirmed(KeptLease lease, Duration timeout) {
-    String detail = "no response within " + DurationText.of(timeout);
+    String detail = "timed out after " + DurationText.of(timeout);
     EtcdException last = lease.status().reason().orElse(null);
     return calls
         .outage(KEEP, timeout)
