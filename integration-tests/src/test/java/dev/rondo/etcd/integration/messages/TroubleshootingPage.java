@@ -21,7 +21,7 @@ final class TroubleshootingPage {
       Stream.of(MemberVerdict.values()).map(Enum::name).collect(joining("|"));
 
   /** Matches "…", and the durations that the pages spell out. */
-  private static final Pattern VARIABLE = Pattern.compile("…|PT\\d+S|\\d+ s\\b");
+  private static final Pattern VARIABLE = Pattern.compile("…|\\d+ s\\b");
 
   /** The page of warnings spells out each verdict and alarm, so that a search finds them. */
   private static final Pattern VERDICT_OR_ALARM =
