@@ -12,9 +12,9 @@ import java.util.Set;
  * as the member list and its fallback endpoints, or SRV records with different priorities.
  *
  * <p>The group with the highest priority is always active. While no endpoint is connected, the next
- * group is added as soon as all active endpoints have failed, or after one second at the latest.
- * Once an endpoint is connected, the groups with a lower priority than its own are deactivated. Not
- * thread-safe.
+ * group is added as soon as all active endpoints have failed, or at the first {@link #update} after
+ * {@link #JOIN_TIMEOUT}. Once an endpoint is connected, the groups with a lower priority than its
+ * own are deactivated. Not thread-safe.
  */
 final class ActiveEndpointGroups {
   /** How long the active endpoints get to connect before the next group is added. */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * a UDP datagram may be lost.
  *
  * @param configured the servers that the application has set; empty to use the operating system's
- *     servers, which are looked up again for each query
+ *     servers. Each query gets those servers from Netty, which caches them for 5 minutes.
  */
 record DnsServers(List<InetSocketAddress> configured) implements DnsServerAddressStreamProvider {
 

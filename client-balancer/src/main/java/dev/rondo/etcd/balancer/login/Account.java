@@ -47,9 +47,9 @@ public final class Account {
   }
 
   /**
-   * Returns this account without the trailing line breaks and byte order marks that text from a
-   * file often has. Returns null if there is nothing to trim, or if the trimmed password would be
-   * empty. Erasing this account also erases the trimmed account.
+   * Returns this account without a leading byte order mark and without trailing line breaks, which
+   * text from a file often has. Returns null if there is nothing to trim, or if the trimmed
+   * password would be empty. Erasing this account also erases the trimmed account.
    */
   @Nullable Account trimmed() {
     return trimmed;

@@ -203,8 +203,8 @@ public final class Login implements TokenSource {
 
   /**
    * Logs in as soon as the rate limit and the backoff allow it. During the backoff after a
-   * rejection, the credentials are checked every {@link #MIN_BACKOFF}, and a change ends the
-   * backoff early. Closing the client cancels the wait.
+   * rejection, a password that comes from a file is checked every {@link #MIN_BACKOFF}, and a
+   * change ends the backoff early. Closing the client cancels the wait.
    */
   private void authenticateAfterBackoff() {
     long pause;
