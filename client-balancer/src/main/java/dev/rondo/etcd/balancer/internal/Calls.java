@@ -84,9 +84,9 @@ public interface Calls {
 
   /**
    * Returns a copy whose calls go only to {@code endpoint} and never fail over to another endpoint.
-   * A failed call is retried, at the same endpoint, only if the server was reached and has
-   * certainly not processed the request. If the attempt to connect to the endpoint has failed,
-   * calls fail immediately.
+   * A failed call is retried, at the same endpoint, only if the attempt was given a connection and
+   * the server has certainly not processed the request. If the attempt to connect to the endpoint
+   * has failed, calls fail immediately.
    *
    * @throws IllegalArgumentException if {@code endpoint} is not one of the connection's endpoints
    */
@@ -122,7 +122,8 @@ public interface Calls {
 
   /**
    * Returns the etcd leader, if it is connected and the pick policy prefers it over other members
-   * for writes. Otherwise returns empty.
+   * for writes. Otherwise returns empty. Also returns empty while the leader may not know the
+   * current authentication token.
    */
   Optional<MemberKey> leader();
 

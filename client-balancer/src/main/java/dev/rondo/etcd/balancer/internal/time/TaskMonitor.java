@@ -53,7 +53,8 @@ public final class TaskMonitor {
 
   private static boolean isShuttingDown() {
     try {
-      // no-op, throws during shutdown
+      // The current thread is not a registered hook, so this call removes nothing. But it throws
+      // IllegalStateException if the JVM is shutting down.
       Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
       return false;
     } catch (IllegalStateException | SecurityException e) { // if denied, check the stack anyway
