@@ -40,9 +40,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttemptSender<Q, R> {
   /**
-   * Limits how long a login waits at an unresponsive member if no other member is available. The
-   * limit is long because a new login may reach the same busy member, which would then hash the
-   * password twice.
+   * How long a member must have been silent before a waiting login is given up, if {@code
+   * LoginTimeouts} has found no other voting member to fail over to. The time is long because a new
+   * login may reach the same busy member, which would then hash the password twice.
+   *
+   * <p>Even after this time, the login is given up only if another connection responds, or if its
+   * own event loop has stopped. Otherwise the login waits until its own timeout.
    */
   private static final Duration LOGIN_FALLBACK_TIMEOUT = Duration.ofSeconds(30);
 
@@ -126,9 +129,10 @@ final class AttemptSender<Q, R> {
   }
 
   /**
-   * Returns how long the next attempt may wait at an unresponsive member, or null to use the normal
-   * failover rules. For a login, this time doubles each time that the login is evicted from a
-   * member.
+   * Returns how long a member may be silent before the next attempt can be given up, or null to use
+   * the normal failover rules. This applies only to attempts that keep waiting after the client has
+   * disconnected from an unresponsive member, such as writes and logins. For a login, this time
+   * doubles each time that the login is evicted from a member.
    */
   private @Nullable Duration patience() {
     return rpc.kind() == Rpc.Idempotency.LOGIN
