@@ -16,6 +16,9 @@ package io.etcd.jetcd;
  *
  * <p>By default, calls have no timeout, and wait while etcd is unreachable. To set a timeout, use
  * the system property {@code rondo.jetcd.timeout}, for example {@code -Drondo.jetcd.timeout=10s}.
+ * Even without a timeout, most calls fail if the cluster has no leader for 30 s, or for longer with
+ * higher retry settings. These rules apply to a client from {@link #builder}. A client from {@code
+ * RondoJetcd.over} uses the Rondo client's timeout instead.
  */
 public interface Client extends AutoCloseable {
   /** Returns the client for reading and writing keys. */

@@ -296,7 +296,9 @@ public final class ClientBuilder implements Cloneable {
 
   /**
    * Sets the minimum number of times that a call is retried after a temporary error. The default is
-   * 2. Use 0 for no retries, and -1 for no limit.
+   * 2. Use 0 for no retries, and -1 for no limit. Regardless of this setting, a put, delete or
+   * transaction that may already have been applied is retried only with {@code withAutoRetry()} or
+   * the system property {@code rondo.jetcd.exactlyOnce}.
    *
    * <p>The call may be retried more often; see {@link #retryMaxDelay(long)}. Retries that are
    * caused by etcd elections, stalled members or {@code too many requests} errors are not limited
@@ -324,7 +326,9 @@ public final class ClientBuilder implements Cloneable {
   /**
    * Sets how long a write that has already been sent waits for a member that has stopped
    * responding. The write waits for this time plus the {@link #keepaliveTimeout(Duration)}, and
-   * then fails with {@code UNAVAILABLE}, although it may have been applied.
+   * then fails with {@code UNAVAILABLE}, although it may have been applied. With the system
+   * property {@code rondo.jetcd.exactlyOnce}, the write fails over to another member without this
+   * wait.
    *
    * <p>The default is 30 s. As in gRPC, a value below 10 s counts as 10 s. With null, the write
    * waits without a limit.

@@ -47,7 +47,9 @@ public interface Lease extends CloseableClient, LegacyLease {
    *
    * <p>If the lease no longer exists or the client is closed, renewals stop, and the observer's
    * {@code onError} is called. If etcd has not responded for a whole TTL, renewals also stop, and
-   * {@code onError} is called, followed by {@code onCompleted}. A shorter outage is not reported.
+   * {@code onError} is called, followed by {@code onCompleted}. A shorter outage is not reported,
+   * except at the start: the first renewal has a timeout of 10 s by default, regardless of the TTL.
+   * If that timeout passes, renewals stop with the same two callbacks.
    */
   @Override
   CloseableClient keepAlive(long leaseId, StreamObserver<LeaseKeepAliveResponse> observer);

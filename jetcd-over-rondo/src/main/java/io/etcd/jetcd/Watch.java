@@ -25,7 +25,8 @@ public interface Watch extends CloseableClient {
    *
    * <p>If {@code option} has no start revision, the client delays its later calls until a server
    * has created the watch, so that the watch sees their writes. While an endpoint is connected,
-   * this delay is at most 5 s.
+   * this delay is at most 5 s. The delay applies to key-value calls other than serializable reads,
+   * to lock and election calls, and to lease revocations.
    */
   Watcher watch(ByteSequence key, WatchOption option, Listener listener);
 
