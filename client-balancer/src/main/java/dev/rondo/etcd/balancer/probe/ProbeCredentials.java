@@ -74,8 +74,8 @@ public final class ProbeCredentials {
   }
 
   /**
-   * Starts a login if there is no token and this class has not started one yet. Runs the
-   * application's gRPC interceptors.
+   * Starts a login if there is no token, unless an earlier login from this method is still in
+   * flight. Runs the application's gRPC interceptors.
    */
   void logInUnlessLoggedIn() {
     TokenSource source = tokens.get();
