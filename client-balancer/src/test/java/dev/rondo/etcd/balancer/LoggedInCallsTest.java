@@ -519,7 +519,7 @@ class LoggedInCallsTest {
             () -> Connection.builder().user("", "b"),
             "user must not be empty",
             () -> Connection.builder().user("a", new char[0]),
-            "password must have at least one character, was empty",
+            "password must not be empty",
             () -> Connection.builder().user("a", new char[] {'x', '\ud800'}),
             "password contains an unpaired surrogate",
             () -> Connection.builder().token(""),

@@ -211,7 +211,7 @@ class NamespacedKvClientTest {
   void refusesAnEmptyPrefixAndEmptyKeys() {
     assertThatThrownBy(() -> kv.namespace(""))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the prefix of a namespace must have at least one byte, was empty");
+        .hasMessage("the prefix of a namespace must not be empty");
     assertThatThrownBy(() -> kv.async().namespace(Bytes.EMPTY))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> kv.get("")).isInstanceOf(IllegalArgumentException.class);

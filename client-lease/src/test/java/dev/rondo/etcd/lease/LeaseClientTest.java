@@ -271,7 +271,7 @@ class LeaseClientTest {
     assertThat(leases.timeToLiveWithKeys(LEASE).orElseThrow().keys()).hasSize(6);
     assertThatThrownBy(() -> leases.namespace(""))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the prefix of a namespace must have at least one byte, was empty");
+        .hasMessage("the prefix of a namespace must not be empty");
   }
 
   @Test

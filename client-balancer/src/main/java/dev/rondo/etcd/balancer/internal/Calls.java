@@ -50,7 +50,8 @@ public interface Calls {
       return source.calls();
     }
     throw new IllegalArgumentException(
-        "connection must come from Connection.builder(), was a " + connection.getClass().getName());
+        "connection must come from Connection.builder(), but was a "
+            + connection.getClass().getName());
   }
 
   /** Returns the settings that this instance applies to each call. */

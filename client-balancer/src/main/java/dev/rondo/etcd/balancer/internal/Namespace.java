@@ -35,8 +35,7 @@ public final class Namespace {
    */
   public Namespace nested(Bytes further) {
     if (further.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the prefix of a namespace must have at least one byte, was empty");
+      throw new IllegalArgumentException("the prefix of a namespace must not be empty");
     }
     return new Namespace(prefix.append(further));
   }

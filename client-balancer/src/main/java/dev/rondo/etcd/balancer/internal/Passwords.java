@@ -20,7 +20,7 @@ public final class Passwords {
    */
   public static byte[] encoded(char[] password) {
     if (password.length == 0) {
-      throw new IllegalArgumentException("password must have at least one character, was empty");
+      throw new IllegalArgumentException("password must not be empty");
     }
     byte[] space = new byte[Math.multiplyExact(password.length, MAX_UTF8_BYTES_PER_CHAR)];
     try {

@@ -140,7 +140,7 @@ public record Rpc<Q, R>(
       MethodDescriptor<P, S> same, Function<S, ResponseHeader> itsHeader) {
     if (!same.getFullMethodName().equals(method.getFullMethodName())) {
       throw new IllegalArgumentException(
-          "method must be " + method.getFullMethodName() + ", was " + same.getFullMethodName());
+          "method must be " + method.getFullMethodName() + ", but was " + same.getFullMethodName());
     }
     return new Rpc<>(
         operation, same, itsHeader, kind, traits, Function.identity(), maxResponseBytes);

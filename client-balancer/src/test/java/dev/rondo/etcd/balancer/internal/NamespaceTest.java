@@ -155,7 +155,7 @@ class NamespaceTest {
   void refusesAnEmptyPrefix() {
     assertThatThrownBy(() -> Namespace.ROOT.nested(Bytes.EMPTY))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the prefix of a namespace must have at least one byte, was empty");
+        .hasMessage("the prefix of a namespace must not be empty");
   }
 
   static List<Arguments> rangesOfNames() {

@@ -281,7 +281,7 @@ class AuthClientTest {
   void refusesEmptyNamesAndPasswords() {
     String user = "user must not be empty";
     String role = "role must not be empty";
-    String password = "password must have at least one character, was empty";
+    String password = "password must not be empty";
 
     assertIsRefused(user, () -> auth.addUser("", "x"));
     assertIsRefused(user, () -> auth.addUserWithoutPassword(""));

@@ -50,7 +50,7 @@ class EtcdLockRegistryTest {
         .allMatch(key -> locks.obtain(key).equals(locks.obtain(key.toString())));
     assertThatThrownBy(() -> locks.obtain(new Object()))
         .hasMessageEndingWith("was a java.lang.Object");
-    assertThatThrownBy(() -> locks.obtain("")).hasMessageEndingWith("was empty");
+    assertThatThrownBy(() -> locks.obtain("")).hasMessageEndingWith("name must not be empty");
   }
 
   @Test
