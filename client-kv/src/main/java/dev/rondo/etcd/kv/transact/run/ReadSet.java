@@ -22,7 +22,12 @@ import java.util.function.Predicate;
 final class ReadSet {
   private final KeyRangeSet ranges = new KeyRangeSet();
   private final NavigableMap<Bytes, KeyValue> stored = new TreeMap<>(); // all keys in ranges
-  private final NavigableMap<Bytes, KeyValue> seen = new TreeMap<>(); // not overwritten first
+
+  /**
+   * The keys in {@link #stored}, except those that the run put or deleted before it first read
+   * them.
+   */
+  private final NavigableMap<Bytes, KeyValue> seen = new TreeMap<>();
 
   /**
    * Records that a range has been read.

@@ -17,7 +17,9 @@ import java.util.TreeMap;
 /** Buffers the puts and deletes of one transaction run until the commit. */
 final class WriteSet {
   private final KeyRangeSet deletes = new KeyRangeSet();
-  private final NavigableMap<Bytes, KeyValue> puts = new TreeMap<>(); // a delete removes them
+
+  /** The buffered puts, except those whose keys the run has deleted afterwards. */
+  private final NavigableMap<Bytes, KeyValue> puts = new TreeMap<>();
 
   void put(Bytes key, Bytes value, LeaseId lease) {
     puts.put(key, new KeyValue(key, value, Revision.NONE, Revision.NONE, 0, lease));

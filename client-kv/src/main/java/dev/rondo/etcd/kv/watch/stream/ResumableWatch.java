@@ -360,8 +360,8 @@ final class ResumableWatch {
 
   /**
    * Ends or resyncs the watch if the compaction at this revision may have removed changes that the
-   * watch needs. Called for etcd versions in which a compaction also drops the deletes that were
-   * made at exactly the compacted revision.
+   * watch needs. Called if the member's etcd version is old or unknown. In old versions, a
+   * compaction may also drop the deletes that were made at exactly the compacted revision.
    */
   void compactedAt(long compaction) {
     if (next < compaction) {

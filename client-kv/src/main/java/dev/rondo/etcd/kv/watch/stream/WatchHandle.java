@@ -74,6 +74,9 @@ public final class WatchHandle implements Watch {
    * Starts the watch. The returned future completes when a server has created the watch, and fails
    * if that takes longer than the call timeout. If the caller cancels the future or completes it in
    * another way, the watch is closed.
+   *
+   * <p>For a watch that {@linkplain RevisionListener#keepsTrying keeps trying}, the future
+   * completes without waiting for a server.
    */
   public CompletableFuture<Watch> start() {
     created.onAbandoned(this::close);

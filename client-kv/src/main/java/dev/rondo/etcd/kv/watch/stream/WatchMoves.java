@@ -47,8 +47,9 @@ final class WatchMoves {
    *       changed. The new member would reject the watches as well.
    * </ul>
    *
-   * @param isStale whether the member has been unresponsive for so long that a move is worthwhile
-   *     even if watches have to read their ranges again
+   * @param isStale whether the stream is stale: for several seconds, its member has not confirmed
+   *     that it is up to date. A move is then worthwhile even if watches have to read their ranges
+   *     again.
    */
   void advised(boolean isStale, Runnable move) {
     List<ResumableWatch> watches = created.stream().map(Created::watch).toList();
