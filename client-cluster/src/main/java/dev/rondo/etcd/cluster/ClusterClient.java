@@ -274,11 +274,16 @@ public class ClusterClient {
    * if etcd rejects a step for a temporary reason, the client retries the step until the timeout
    * expires.
    *
-   * <p>The client also removes the old member only after the new member has confirmed that it
-   * votes. That confirmation is not enough, or not available, in two cases: if this client has
-   * never been able to reach the new member, and if etcd may be wrongly listing a learner as a
-   * voting member (see {@link #update}). In those cases, the client transfers the leadership to the
-   * new member as a test, because only a running voting member can become the leader.
+   * <p>Before it removes the old member, the client also verifies that the new member is running
+   * and votes. Usually the new member's own status is enough. In two cases, the client transfers
+   * the leadership to the new member as a test, because only a running voting member can become the
+   * leader:
+   *
+   * <ul>
+   *   <li>This client has never been able to reach the new member.
+   *   <li>The etcd version can wrongly list a learner as a voting member (see {@link #update}), and
+   *       this client has not seen etcd accept the promotion.
+   * </ul>
    *
    * <p><b>If the old member is down.</b> etcd 3.4, 3.5 up to 3.5.29, and 3.6 up to 3.6.10 do not
    * allow a member to be added while another member is down. On those versions, the client removes
@@ -290,6 +295,18 @@ public class ClusterClient {
    * member has been added but has not started, the resumed call waits for 5 s or half of the
    * timeout, whichever is shorter, and then sends {@link MemberAdded} again. The listener must then
    * start the server, unless the server is already running.
+   *
+   * <p><b>If {@code peerUrl} already belongs to another voting member,</b> either an earlier call
+   * has promoted that member, or the URL is a mistake. If an earlier call with the same {@code old}
+   * and {@code peerUrl} began the replacement over the same {@link Connection}, the client
+   * remembers that and continues. Otherwise, the number of voting members decides:
+   *
+   * <ul>
+   *   <li>With an odd number, such as 3, the call throws an {@link IllegalArgumentException},
+   *       because removing the old member would lower the cluster's fault tolerance.
+   *   <li>With an even number, such as 4, the client removes the old member, even if the URL was a
+   *       mistake. The cluster then tolerates as many failures as before.
+   * </ul>
    *
    * <p><b>During a {@code CORRUPT} alarm.</b> A new member copies its data from the leader. So if
    * the old member is the leader while any member has a {@code CORRUPT} alarm, the client first
@@ -305,11 +322,8 @@ public class ClusterClient {
    * @param listener receives progress events on the calling thread. If the listener throws, the
    *     call stops and rethrows that exception.
    * @return the new member
-   * @throws IllegalArgumentException if {@code peerUrl} is malformed or belongs to the old member.
-   *     Also thrown if {@code peerUrl} belongs to another voting member and the cluster has an odd
-   *     number of voting members, because the URL is then probably a mistake. With an even number,
-   *     the client assumes that an interrupted replacement has promoted that member, and continues.
-   *     It also continues if this replacement was begun over the same {@link Connection}.
+   * @throws IllegalArgumentException if {@code peerUrl} is malformed or belongs to the old member,
+   *     or if it belongs to another voting member and is rejected as described above
    */
   public Member replace(
       MemberId old, URI peerUrl, Duration timeout, Consumer<? super MembershipEvent> listener) {

@@ -165,11 +165,13 @@ final class MembershipChange implements AutoCloseable {
    * was in the cluster before the replacement began, which means that the caller has passed the
    * wrong URL.
    *
-   * <p>If {@code joining}, the member with that URL, is a voter, it may also have been promoted by
-   * an interrupted call, and the member list does not show which is the case. So unless this
-   * connection has begun the replacement, the number of voters decides. With an odd number,
-   * removing the old member would lower the fault tolerance, so the URL is rejected. With an even
-   * number, the removal does not lower it, so the replacement continues.
+   * <p>A voter that has this URL is either an original member, or the new member after an
+   * interrupted call has promoted it. The member list does not show which. So unless an earlier
+   * call over this connection began the replacement, the number of voters decides. With an odd
+   * number, removing the old member would lower the fault tolerance, so the URL is rejected. With
+   * an even number, the removal does not lower it, so the replacement continues.
+   *
+   * @param joining the member that has {@code peerUrl}
    */
   private void checkIsNew(Member joining, Member leaving, URI peerUrl, List<Member> members) {
     if (joining.equals(leaving)) {

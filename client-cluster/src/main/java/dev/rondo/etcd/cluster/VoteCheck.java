@@ -66,8 +66,12 @@ final class VoteCheck {
 
   /**
    * Verifies a member just before {@code replace} or {@code promoteWhenInSync} returns it as a
-   * voter. This check is more lenient than {@link #require}, because no removal depends on it: if
-   * the member or the leader does not respond, the check logs a warning instead of failing.
+   * voter. Throws if the member has never started. Beyond that, this check only looks for a
+   * {@linkplain LearnerBugs hidden learner}, on the etcd versions that have that bug.
+   *
+   * <p>If the member or the leader does not respond, a hidden learner cannot be ruled out. Unlike
+   * {@link #require}, this method then logs a warning instead of failing, because no removal
+   * depends on the result.
    */
   void checkResult(String operation, Member member, List<Member> members) {
     if (!member.isStarted()) {
@@ -89,12 +93,17 @@ final class VoteCheck {
 
   /**
    * Returns whether a member that has not responded may nevertheless be running, at an address that
-   * this client cannot reach. A member that has responded to this client before is assumed to be
-   * down.
+   * this client cannot reach. If so, the caller may test the member with a leadership transfer.
+   * Returns true only if all of these conditions hold:
    *
-   * <p>Also returns false once a leadership transfer has timed out, unless the member has become
-   * the leader after all. That prevents a second transfer, because each transfer to a voter that is
-   * down blocks writes for one election timeout.
+   * <ul>
+   *   <li>The member has started at least once.
+   *   <li>The member has never responded to this client. If it has, its address is reachable, so
+   *       the member is presumably down.
+   *   <li>No leadership transfer has timed out during this call, or the member has become the
+   *       leader after all. This prevents repeated transfers to a member that does not respond,
+   *       because each transfer to a voter that is down blocks writes for one election timeout.
+   * </ul>
    */
   private boolean mayBeRunning(Member member, boolean isLeader) {
     return member.isStarted()

@@ -41,11 +41,12 @@ public final class AlarmMonitor {
 
   /**
    * The order of preference for the member to poll: healthy voting members first, then the member
-   * with the lowest recent read latency, then the member whose last report is oldest.
+   * whose latest read was fastest, then the member whose last report is oldest.
    *
-   * <p>Read latency is used to find the least loaded member. Polling a random member would be
-   * harmful on a saturated cluster, where the extra requests could lengthen that member's queue
-   * until all clients avoid the member as slow.
+   * <p>The member with the fastest read probably has the least load. Polling a random member
+   * instead would also add requests to members that are already busy. In a simulation of a
+   * saturated cluster, such polls lengthened one member's queue until all clients avoided that
+   * member as slow.
    */
   private static final Comparator<ConnectedMember> POLL_PREFERENCE =
       Comparator.comparing((ConnectedMember member) -> !member.monitored().isHealthyVoter())
@@ -57,9 +58,10 @@ public final class AlarmMonitor {
       Comparator.comparing(AlarmMember::getAlarm).thenComparingLong(AlarmMember::getMemberID);
 
   /**
-   * Limits how often the client asks for the status after its etcd user has lost the permission to
-   * read it: only once in this many polls. These requests are kept rare because etcd logs each one
-   * that it rejects.
+   * Limits the status requests to a member that used to show its status, but now denies the
+   * client's etcd user permission to read it. {@link #askOne} and {@link #askAll} skip such a
+   * member, because etcd logs each request that it rejects. Instead, {@link #poll} asks the member
+   * once in this many polls, to find out whether the permission has been granted again.
    */
   private static final int POLLS_PER_DENIED_REQUEST = 6;
 
@@ -144,9 +146,9 @@ public final class AlarmMonitor {
   }
 
   /**
-   * Runs one poll and schedules the next. While an alarm is active, a poll asks all members for
-   * their status. Otherwise it asks one member, and only if the application has made calls since
-   * the last poll or no member has reported recently.
+   * Runs one poll and schedules the next. While an alarm is active, a poll asks all members whose
+   * status the client may read. Otherwise it asks one member, and only if the application has made
+   * calls since the last poll or no member has reported recently.
    *
    * <p>An idle client can skip polls because corruption cannot harm it: it reads no data, and its
    * watches get no events, since etcd rejects all writes during the alarm. Besides, the occasional

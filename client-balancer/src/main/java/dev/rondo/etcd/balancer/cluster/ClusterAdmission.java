@@ -106,8 +106,9 @@ public final class ClusterAdmission {
   /**
    * Creates an instance that has no endpoints until {@link #endpointsChanged} is called.
    *
-   * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether a new cluster ID
-   *     is already accepted when a majority of the endpoints, or the only endpoint, reports it
+   * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether the client may
+   *     switch to a new cluster ID when only a majority of the members report it. By default, the
+   *     {@link NewClusterRules} require unanimity, and at least two members.
    * @param acceptsAnyCluster whether to skip the {@link NewClusterRules}, and switch to any cluster
    *     that responds while no other endpoint is connected. The jetcd bridge uses this mode.
    * @param onChange is called when the client switches to another cluster, before the first member
@@ -143,8 +144,10 @@ public final class ClusterAdmission {
    * The decision is immediate if a cluster has already been chosen, and otherwise comes at the end
    * of the vote. A member that reports no cluster ID is always admitted.
    *
-   * @param isAlone whether this is the only member that the client uses at this endpoint. If not,
-   *     as behind a load balancer, the member cannot make the client switch to another cluster.
+   * @param isAlone whether the connection to this member is the endpoint's only connection. An
+   *     endpoint can have several connections, one for each member behind a load balancer. In that
+   *     case, a member with a different cluster ID is rejected, and cannot make the client switch
+   *     clusters.
    * @param verdict receives null if the member is admitted, and otherwise the reason for the
    *     rejection
    */
@@ -267,9 +270,10 @@ public final class ClusterAdmission {
    *
    * <p>This is called when a member of the client's cluster has just responded. If a URL leads to
    * another cluster at the same time, two clusters are running side by side, so the other cluster
-   * has presumably taken over that URL. The URL then loses its status as a {@linkplain
-   * NewClusterRules witness}, so that it cannot later make the other cluster look like a restored
-   * one.
+   * has presumably taken over that URL. The client then stops counting the URL as a <i>witness</i>,
+   * that is, as an endpoint that has led to the client's cluster. Otherwise, during a later outage,
+   * the {@link NewClusterRules} could take the other cluster's ID at that URL as evidence of a
+   * restore.
    *
    * <p>The caller skips this method if the responding member reports that it has no leader. A
    * restore may then be in progress, and that member may simply be the last to be restored.
@@ -346,8 +350,10 @@ public final class ClusterAdmission {
    * Starts a new connection attempt to each endpoint, because an earlier attempt may have failed
    * only because the client's own network was down.
    *
-   * <p>Endpoints without a connector are skipped. They are fallback endpoints that are not in use
-   * yet, and {@code Discovery} will add them because no endpoint is connected.
+   * <p>An endpoint without a connector is skipped. It is a {@linkplain EndpointOrigins fallback
+   * endpoint}, which the client uses only while the preferred endpoints are not connected. This
+   * method runs only in that situation, so {@code Discovery} will soon add the fallback to the
+   * endpoint list, and the client will try it then.
    */
   private void tryAgain(List<Endpoint> endpoints) {
     endpoints.stream().map(connectors::get).filter(Objects::nonNull).forEach(Connector::connect);

@@ -16,8 +16,8 @@ public final class ClusterIdMismatchException extends IllegalStateException {
    * Creates an exception.
    *
    * @param report what the rejected member has reported
-   * @param why the reason for the rejection, worded to follow "a member of cluster … answers there,
-   *     "
+   * @param why the clause that completes the message, such as "but the other endpoints lead to a
+   *     different cluster"
    */
   ClusterIdMismatchException(MemberReport report, String why) {
     super("a member of cluster " + Long.toHexString(report.clusterId()) + " answers there, " + why);

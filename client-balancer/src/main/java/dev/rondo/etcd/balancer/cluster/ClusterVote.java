@@ -29,9 +29,9 @@ final class ClusterVote {
   }
 
   /**
-   * Stops waiting for an endpoint to report. If the endpoint has already reported, its vote still
-   * counts, even if it has disconnected since. Otherwise, in a tie between two clusters, restarting
-   * a member of the right cluster would make the wrong cluster win.
+   * Stops waiting for an endpoint to report. A vote that the endpoint has already cast still
+   * counts, even if the endpoint has disconnected since. If such votes were dropped, a restart of
+   * one member could break a tie between two clusters in favour of the wrong cluster.
    */
   void stopWaitingFor(Endpoint endpoint) {
     awaited.remove(endpoint);

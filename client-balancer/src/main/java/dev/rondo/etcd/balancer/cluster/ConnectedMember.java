@@ -82,8 +82,9 @@ public final class ConnectedMember
    * Creates a member that has no report yet.
    *
    * @param made the newly established connection to the member
-   * @param onReport receives each new report, and passes it to {@link #accept} if the report is
-   *     valid
+   * @param onReport is called with each new report. This class does not store the report by itself:
+   *     the callback must check the report's cluster ID, and call {@link #accept} if the member
+   *     belongs to the client's cluster.
    * @param onGone is called when the connection is still open, but only to a proxy that no longer
    *     reaches this member
    */
@@ -130,8 +131,9 @@ public final class ConnectedMember
    * has never received that status.
    *
    * <p>The alarms are kept when the client's token expires. But if the client's etcd user is denied
-   * permission to read the status, this method returns an empty list. The client could not see the
-   * alarms being cleared, and would otherwise keep them forever.
+   * permission to read the status, this method returns an empty list. Without that permission, the
+   * client cannot learn that an alarm has been cleared, so an alarm that it kept would stay active
+   * forever.
    */
   Optional<List<AlarmMember>> alarms() {
     return isStatusDenied ? Optional.of(List.of()) : Optional.ofNullable(alarms);

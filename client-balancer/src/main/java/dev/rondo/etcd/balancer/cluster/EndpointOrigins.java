@@ -4,8 +4,11 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.List;
 
 /**
- * The client's endpoints, grouped by where they come from. The lists also include fallback
- * endpoints that the client is not using at the moment.
+ * The client's endpoints, grouped by where they come from.
+ *
+ * <p>The lists also include <i>fallback endpoints</i>, which the client uses only while no endpoint
+ * with a higher priority is connected. For example, with {@code followMembers}, the configured
+ * endpoints are the fallback for the advertised URLs.
  *
  * @param configured the endpoints that the application has configured, directly or through DNS SRV
  *     records

@@ -195,8 +195,10 @@ public final class KnownCluster {
    * transactions.
    *
    * @param version the member's etcd version; empty if the member has not reported it
-   * @param isAlone whether this is the only connected member at its endpoint. If so, it may have
-   *     replaced another member, so the versions seen earlier at that endpoint are forgotten.
+   * @param isAlone whether this is the only connected member at its endpoint. If so, and its
+   *     version is known, the unsafe versions recorded earlier for that endpoint are forgotten.
+   *     They may come from a member that has since been replaced, and would otherwise keep
+   *     read-only transactions marked as unsafe.
    */
   public synchronized void reached(MemberKey member, String version, boolean isAlone) {
     wasReached = true;

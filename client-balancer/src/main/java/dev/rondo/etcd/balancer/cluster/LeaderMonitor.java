@@ -224,8 +224,10 @@ public final class LeaderMonitor {
    * Schedules the next round of probes if the leader still has to be found, and otherwise stops
    * probing.
    *
-   * @param isUrgent whether a write would have to wait for a leader now, whether or not one is
-   *     actually waiting
+   * @param isUrgent true if the client is connected to voting members, but cannot send a write to
+   *     any of them until it has found the leader. This does not mean that a write is waiting: the
+   *     probes use the short interval only if a call also {@linkplain #isLeaderNeeded depends on
+   *     the leader}.
    */
   public void update(boolean isUrgent) {
     if (isStopped || (next != null && isUrgent == this.isUrgent)) {
@@ -298,9 +300,10 @@ public final class LeaderMonitor {
   }
 
   /**
-   * Starts the liveness check for this member if it is the reported leader. Calls that need the
-   * leader are held back until the leader itself confirms its role. So no call may be in flight at
-   * that member, and the client would otherwise not notice if the member stopped responding.
+   * Starts the liveness check for this member if it is the reported leader. Normally a call in
+   * flight starts that check. But calls that need the leader are held back until the leader itself
+   * confirms its role, so there might be no such call. Without this method, the client would then
+   * not notice that the leader has stopped responding.
    */
   private void monitorIfLeader(ConnectedMember member) {
     MemberReport report = member.report();

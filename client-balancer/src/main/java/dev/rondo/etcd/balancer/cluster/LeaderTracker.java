@@ -117,8 +117,9 @@ public final class LeaderTracker {
   }
 
   /**
-   * Returns whether this report comes from the leader. An unknown leader never matches, because a
-   * proxy reports 0 for both its member ID and the leader's ID.
+   * Returns whether this report comes from the leader. Always returns false while the leader is
+   * unknown ({@code leaderId} is 0). Without that check, a proxy would look like the leader,
+   * because a proxy reports 0 as its member ID.
    */
   boolean isLeader(MemberReport member) {
     return leaderId != 0 && member.memberId() == leaderId;
@@ -126,8 +127,9 @@ public final class LeaderTracker {
 
   /**
    * Records that no connected member confirms the latest known term, so the next report is accepted
-   * even if its term is lower. All members may have been restored from a backup, even if the client
-   * was connected to at least one of them at all times.
+   * even if its term is lower. The reason is that the cluster may have been restored from a backup,
+   * which can lower the term. The client does not always see a restore as a complete outage, for
+   * example if the members are restored one by one.
    */
   void termUnconfirmed() {
     mayBeRestored = true;

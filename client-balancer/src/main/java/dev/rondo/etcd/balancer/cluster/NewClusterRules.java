@@ -14,8 +14,21 @@ import java.util.Set;
  *
  * <p>After a restore, the new ID appears at endpoints that used to lead to the old cluster. Such an
  * endpoint is called a <i>witness</i>. Any other endpoint may have led to an unrelated cluster all
- * along. So while there are witnesses, the other endpoints can delay a switch, but cannot cause one
- * by themselves.
+ * along.
+ *
+ * <p>The rules apply to the {@linkplain #deciding deciding endpoints}, which are either the
+ * configured endpoints or the URLs from the member list:
+ *
+ * <ul>
+ *   <li>By default, every deciding endpoint must report the new ID, so an endpoint that is down
+ *       delays the switch. In addition, at least two members must report the new ID.
+ *   <li>With {@code allowNewCluster}, a majority of the members at the deciding endpoints is
+ *       sufficient, even if that is a single member. At least half of the members at the deciding
+ *       witnesses must still report the new ID, so that the other endpoints cannot cause a switch
+ *       by themselves.
+ *   <li>If no deciding endpoint is a witness, and the endpoints come from DNS SRV records, the
+ *       client switches only with {@code allowNewCluster}.
+ * </ul>
  *
  * @param origins the configured endpoints, and the endpoints from the member list
  * @param witnesses the endpoints that have led to the old cluster, each with the ID of the member
@@ -24,9 +37,7 @@ import java.util.Set;
  *     unrelated cluster}
  * @param agreeing the endpoints that report the new cluster ID, each with the ID of the member that
  *     it reaches
- * @param allowsNewCluster the builder setting {@code allowNewCluster}. If true, a majority of the
- *     members is enough, even if that is a single member. If false, all endpoints must report the
- *     new ID, and they must lead to at least two members.
+ * @param allowsNewCluster the builder setting {@code allowNewCluster}
  */
 record NewClusterRules(
     EndpointOrigins origins,
@@ -76,8 +87,9 @@ record NewClusterRules(
   }
 
   /**
-   * Returns an objection unless at least half of the witnesses report the new ID. This keeps
-   * endpoints that have always led to an unrelated cluster from outvoting the witnesses.
+   * Returns an objection unless at least half of the members at the given witnesses report the new
+   * ID. This keeps endpoints that have always led to an unrelated cluster from outvoting the
+   * witnesses.
    */
   private Optional<String> witnessShortfall(List<Endpoint> voters) {
     return margin(voters) >= 0
@@ -89,8 +101,10 @@ record NewClusterRules(
   }
 
   /**
-   * Returns the number of members at these endpoints that report the new ID, minus the number of
-   * members that do not.
+   * Returns the number of members at the given endpoints that report the new ID, minus the number
+   * of all other members at those endpoints. A member that is down counts against the new ID.
+   *
+   * @param voters the endpoints to count; the name has nothing to do with Raft's voting members
    */
   private long margin(List<Endpoint> voters) {
     List<Endpoint> inFavour = voters.stream().filter(agreeing::containsKey).toList();

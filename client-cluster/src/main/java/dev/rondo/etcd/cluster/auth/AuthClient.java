@@ -92,7 +92,7 @@ public class AuthClient {
     return new AuthClient(calls.with(settings));
   }
 
-  /** Returns a client for the same calls whose methods return futures instead of blocking. */
+  /** Returns a client that has the same operations, but returns futures instead of blocking. */
   public AsyncAuthClient async() {
     return new AsyncAuthClient(calls.async());
   }

@@ -93,7 +93,7 @@ public class MaintenanceClient {
     return new MaintenanceClient(calls.with(settings));
   }
 
-  /** Returns a client for the same calls whose methods return futures instead of blocking. */
+  /** Returns a client that has the same operations, but returns futures instead of blocking. */
   public AsyncMaintenanceClient async() {
     return new AsyncMaintenanceClient(calls.async());
   }
@@ -203,8 +203,9 @@ public class MaintenanceClient {
    * <p>Only the current leader accepts this request. The client therefore tries one endpoint after
    * another until it reaches the leader.
    *
-   * @param target the ID of the voting member that is to become the leader. For any other ID, such
-   *     as a learner's, the call fails with {@link Code#BAD_LEADER_TRANSFEREE}.
+   * @param target the ID of the voting member that is to become the leader. If the member is a
+   *     learner or is not in the cluster, the call fails with {@link Code#BAD_LEADER_TRANSFEREE}.
+   * @throws IllegalArgumentException if {@code target} is {@link MemberId#NONE}
    * @throws EtcdException if the call fails, for example with {@link Code#NOT_LEADER} if the client
    *     has not reached the leader at any of its endpoints when the timeout expires
    */
