@@ -80,7 +80,7 @@ public sealed interface Compare {
     return new CompareSubjects.OfModRevision(requireNonNull(range, "range"));
   }
 
-  /** Compares the value of a key, encoded in UTF-8. */
+  /** Compares the value of a key. The key is encoded in UTF-8. */
   static ValueSubject value(String key) {
     return value(KeyRange.key(key));
   }

@@ -72,16 +72,28 @@ import org.jspecify.annotations.Nullable;
  * was sent but no definite answer arrived, the call throws an {@link OutcomeUnknownException}: etcd
  * may have applied the write, or may still apply it.
  *
- * <p><b>The safe way to retry such a write is {@code exactlyOnce}.</b> The client then retries
- * puts, deletes and transactions as it does reads, and etcd still applies each of them at most
- * once. Call {@code exactlyOnce()} on the builder to turn this on for all writes, or use {@code
- * kv.with(call -> call.exactlyOnce(true))} for some of them. Each exactly-once write also updates a
- * small helper key, called a <em>slot</em>, from which a retry can tell whether an earlier attempt
- * was applied. The outcome can still be unknown in rare cases, for example if the cluster has no
- * quorum until the timeout. See {@link CallSettings#isExactlyOnce}.
+ * <p><b>To have the client retry writes safely, turn on {@code exactlyOnce} before you make
+ * them.</b> The client then retries puts, deletes and transactions as it does reads, and etcd still
+ * applies each of them at most once. Use {@code Etcd.builder().exactlyOnce()} for all writes, or
+ * {@code kv.with(call -> call.exactlyOnce(true))} for some of them. Each exactly-once write also
+ * updates a small helper key, called a <em>slot</em>, from which a retry can tell whether an
+ * earlier attempt was applied. See {@link CallSettings.Builder#exactlyOnce}.
  *
  * <p>{@code kv.with(call -> call.idempotent(true))} also makes the client retry writes, but etcd
  * may then apply a write twice. See {@link CallSettings#isIdempotent}.
+ *
+ * <h2>If the outcome is unknown</h2>
+ *
+ * <p>Even an exactly-once write can throw an {@code OutcomeUnknownException} in rare cases, for
+ * example if the cluster has no quorum until the timeout. <b>If you catch this exception and send
+ * the write again, etcd may apply the write twice, even with {@code exactlyOnce}.</b> That setting
+ * covers only the client's own retries within one call, and a second call is a new write.
+ *
+ * <p>If the exception is a {@link dev.rondo.etcd.api.ResultLostException}, the write has been
+ * applied, so do not repeat it. In all other cases, read the key to see whether the write has been
+ * applied. Send the write again only if it has not been applied and {@link
+ * OutcomeUnknownException#mayStillBeApplied} returns false, or if a duplicate is harmless.
+ * Otherwise, report the outcome as unknown, because etcd may apply the write after your read.
  */
 public class KvClient {
   private final Calls calls;
@@ -131,9 +143,12 @@ public class KvClient {
   }
 
   /**
-   * Returns the executor on which this client calls listeners. The returned executor delegates to
-   * the executor from the {@link #settings}, but it never rejects a task, and never runs a task on
-   * the thread that submitted it.
+   * Returns the executor on which this client calls listeners. Tasks run on the executor from the
+   * {@link #settings} or, by default, on the connection's executor.
+   *
+   * <p>The returned executor never rejects a task, and never runs a task on the thread that
+   * submitted it. If your own executor rejects a task or would run it directly, the task runs on
+   * one of the client's threads instead.
    */
   public Executor executor() {
     return calls.executor();
@@ -407,7 +422,8 @@ public class KvClient {
    *     code is not run again
    * @throws EtcdException with code {@code TOO_MANY_OPS} if the code has read too many keys and
    *     ranges, or written too many. The limit is the connection's {@code maxTxnOps}, minus one for
-   *     each guard, and minus two with {@code exactlyOnce}. Code that only reads has no limit.
+   *     each guard, and minus two with {@code exactlyOnce}. The limit applies to the commit, so a
+   *     run that writes nothing may read any number of keys.
    */
   public <T extends @Nullable Object> T transact(Function<Transaction, T> code) {
     return transactWithRevision(code).value();
@@ -472,9 +488,9 @@ public class KvClient {
    * }</pre>
    *
    * <p>With {@link PutOptions#ttl}, the call first grants a lease. If the key already exists, the
-   * key and its TTL stay unchanged, and the call revokes the unused lease before it returns. It
-   * waits at most one second for that, and then leaves the revocation to the background. A lease
-   * that cannot be revoked expires after its TTL.
+   * key and its TTL stay unchanged, and the client revokes the unused lease. The call waits up to
+   * one second for the revocation. A slower revocation continues in the background. A lease that
+   * cannot be revoked expires after its TTL.
    *
    * @param options may set {@link PutOptions#ttl} or {@link PutOptions#lease}
    * @throws IllegalArgumentException if the options set {@code prevKv}, {@code ignoreValue} or
@@ -579,8 +595,9 @@ public class KvClient {
    * under them. The listing may need several requests, which share one call timeout. It needs the
    * permission to read the whole prefix.
    *
-   * @param prefix normally ends with a slash, because none is added: {@code children("app")}
-   *     returns {@code ["/"]} for the keys above. The empty prefix lists the top level.
+   * @param prefix should end with a slash, because the client does not add one. With the prefix
+   *     {@code app}, the rest of the key {@code app/name} is {@code /name}, so the child is listed
+   *     as {@code /}. The empty prefix lists the top level.
    * @return an immutable list, which is empty if the prefix has no children
    * @throws EtcdException with code {@code UNDECODABLE} if the name of a child is not valid UTF-8.
    *     Use {@link #scan(KeyRange, Consumer)} to read such keys.
@@ -625,8 +642,8 @@ public class KvClient {
    * set another start revision in {@code options}. If the connection to a member breaks, the watch
    * resumes on another member, without losing or repeating a change; see {@link Watch}.
    *
-   * <p>The watch skips the helper keys of exactly-once writes, which are under the connection's
-   * {@code slotPrefix}, unless the whole range lies inside that prefix.
+   * <p>The watch skips slots, the helper keys of exactly-once writes. To watch the slots
+   * themselves, use a range that lies entirely inside the connection's {@code slotPrefix}.
    *
    * <p>This method blocks until etcd has created the watch. The listener may be called before this
    * method returns. A watch does not keep the JVM running, because all of the client's threads are
@@ -670,9 +687,10 @@ public class KvClient {
    * watch, which works like {@link #watch(KeyRange, Consumer, WatchListener)} until the
    * subscription is cancelled. Neither this method nor {@code subscribe} blocks.
    *
-   * <p>By default, a watch starts when etcd has created it, which may be after {@code onSubscribe}
-   * has been called. To make sure that you miss no write, set {@link WatchOptions#currentFirst()}
-   * or a start revision.
+   * <p>By default, a subscriber receives only the changes that are made after etcd has created its
+   * watch. {@code onSubscribe} may be called earlier, so a write that you make right after {@code
+   * onSubscribe} can be missed. To make sure that you miss no write, set {@link
+   * WatchOptions#currentFirst()} or a start revision.
    *
    * <p>Demand is counted in batches, not in events. While a subscriber has no demand, no thread is
    * blocked: batches wait in the watch's buffer and, once that is full, on the server. Subscribers
@@ -748,12 +766,14 @@ public class KvClient {
    * <p>Guards count towards etcd's limit on the size of a transaction, which by default is 128
    * comparisons, and 128 operations in each branch. Each guard lowers these limits by one. For
    * example, with one guard each branch may have 127 operations, and a branch with 128 fails with
-   * {@code TOO_MANY_OPS}. A transaction that has neither comparisons nor nested transactions may
-   * still have 128 operations.
+   * {@code TOO_MANY_OPS}. However, if your transaction has no comparisons of its own and no nested
+   * transactions, it may have 128 operations regardless of the guards.
    *
-   * <p>If etcd's {@code --max-txn-ops} is lower than 128, set {@code maxTxnOps} on the builder to
-   * match. Otherwise the operations in {@code orElse} have to share etcd's limit with the
-   * operations in {@code then} and with the comparisons.
+   * <p>If etcd's {@code --max-txn-ops} is lower than 128, pass that value to {@code
+   * Etcd.builder().maxTxnOps(...)}. Without that setting, the client adds the guards in a form in
+   * which etcd counts the operations in {@code orElse} on top of the comparisons or the operations
+   * in {@code then}. A transaction can then fail with {@code TOO_MANY_OPS} although each branch is
+   * within the limit.
    */
   public KvClient guardedBy(Compare... conditions) {
     return new KvClient(

@@ -28,8 +28,11 @@ import java.util.function.Consumer;
  * kv.txn(Txn.of(put("a", "1"), get("b")));
  * }</pre>
  *
- * <p>A get sees the changes that earlier operations in the same transaction have made. A
- * transaction that writes the same key more than once fails with {@code DUPLICATE_KEY}.
+ * <p>A get sees the changes that earlier operations in the same transaction have made.
+ *
+ * <p>A transaction fails with {@code DUPLICATE_KEY} if one branch puts the same key twice, or both
+ * puts and deletes it. Deletes may overlap, and {@code then} and {@code orElse} may each write the
+ * same key.
  *
  * <p>Two operations are equal if they have the same kind, keys, value and options.
  */

@@ -103,16 +103,19 @@ public final class PutOptions {
   /**
    * Makes the key expire after the given time to live (TTL). The call grants a new lease that
    * nobody renews, and then writes the key with that lease. These two requests share the call's
-   * timeout, and are never batched. The TTL counts from the grant. The key may live longer than its
-   * TTL, because a newly elected etcd leader restarts the TTL of every lease.
+   * timeout. The call setting {@code batching} does not apply to them, so they are never combined
+   * with other calls. The TTL counts from the grant. The key may live longer than its TTL, because
+   * a newly elected etcd leader restarts the TTL of every lease.
    *
    * <p>If the grant fails, nothing is written. If the write fails and has certainly not been
    * applied, the client revokes the lease in the background. If the write's outcome is unknown, the
    * client leaves the lease alone, so that the key, if it was written, expires after its TTL. A
    * write that reaches etcd after the lease has expired fails with {@code LEASE_NOT_FOUND}.
    *
-   * <p>If the same client later writes the key with this option again, it revokes the key's
-   * previous lease within 10 seconds, unless other keys are attached to that lease by then.
+   * <p>If you write the key with this option again through the same {@code Connection}, the lease
+   * from the earlier write is no longer needed. The client revokes that lease at most about 10
+   * seconds later, unless other keys are attached to it by then. This cleanup never affects a lease
+   * that you have granted yourself.
    *
    * <p>In a transaction, all puts with the same TTL share one lease. The client revokes that lease
    * if none of those puts is executed.

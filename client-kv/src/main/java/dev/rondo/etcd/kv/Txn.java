@@ -24,7 +24,7 @@ import java.util.List;
  * its local data, which may be stale:
  *
  * <ul>
- *   <li>All of the transaction's operations are serializable gets.
+ *   <li>All operations in both branches are gets with the option {@link GetOptions#serializable()}.
  *   <li>The transaction has comparisons, but no operations. Add a get to make it linearizable.
  * </ul>
  *

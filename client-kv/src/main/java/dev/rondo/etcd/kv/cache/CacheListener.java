@@ -13,8 +13,9 @@ import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
  * }
  * }</pre>
  *
- * <p>The listener's methods are called one at a time and in order, on the connection's executor.
- * They may block and make calls to etcd, which delays neither the cache nor other listeners.
+ * <p>The listener's methods are called one at a time and in order, on the {@linkplain
+ * dev.rondo.etcd.kv.KvClient#executor client's executor}. They may block and make calls to etcd,
+ * which delays neither the cache nor other listeners.
  *
  * <p>If you apply all changes to the snapshot that {@link #onStart} receives, you get the current
  * contents of the cache. However, a listener can miss intermediate changes. If more than 10,000
@@ -54,8 +55,11 @@ public interface CacheListener {
 
   /**
    * Called when another method of this listener has thrown an exception. The client has already
-   * logged the exception, and continues with the next batch. To continue with the next change in
-   * the same batch instead, use {@link CacheBatch#forEachChange}.
+   * logged the exception, and continues with the next batch.
+   *
+   * <p>To lose only the change that failed and not the rest of its batch, process the changes with
+   * {@link CacheBatch#forEachChange} in {@link #onChange}. {@code forEachChange} catches and logs
+   * each exception itself, so {@code onError} is not called for those exceptions.
    */
   default void onError(Throwable thrown) {}
 }

@@ -50,8 +50,9 @@ public interface KeyCache extends AutoCloseable {
   KeyRange range();
 
   /**
-   * Returns the current contents of the whole range. A snapshot never changes, so take a new
-   * snapshot for each unit of work.
+   * Returns the current contents of the whole range. A snapshot does not receive later changes, so
+   * call this method again whenever you need current data, for example once for each request that
+   * your application handles.
    *
    * @throws CacheEndedException if the cache has ended
    * @throws EtcdException with code {@code CLOSED} if the cache has been closed, or with code
@@ -78,9 +79,9 @@ public interface KeyCache extends AutoCloseable {
 
   /**
    * Returns the revision up to which the cache has applied all changes to its range. This revision
-   * can be lower than etcd's current revision even if the contents are up to date. It advances only
-   * when the range changes, when etcd sends a progress notification, or while a caller is waiting
-   * in {@link #awaitRevision} or {@link #whenAtLeast}.
+   * can be lower than etcd's current revision even if the contents are up to date. It advances when
+   * the range changes, when etcd sends a progress notification, and while a caller is waiting in
+   * {@link #awaitRevision} or {@link #whenAtLeast}.
    *
    * @throws CacheEndedException if the cache has ended
    * @throws EtcdException with code {@code CLOSED} if the cache has been closed, or with code
@@ -103,8 +104,8 @@ public interface KeyCache extends AutoCloseable {
 
   /**
    * The asynchronous form of {@link #awaitRevision}. If the cache has already reached {@code
-   * revision}, the returned future is complete. Otherwise it completes on the connection's
-   * executor. Cancel the future to stop waiting.
+   * revision}, the returned future is complete. Otherwise it completes on the {@linkplain
+   * dev.rondo.etcd.kv.KvClient#executor client's executor}. Cancel the future to stop waiting.
    */
   CompletableFuture<CacheSnapshot> whenAtLeast(Revision revision);
 
@@ -136,9 +137,9 @@ public interface KeyCache extends AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} after each future state change, on the connection's executor. The
-   * current state is not reported. To avoid missing a state, register the listener first, and then
-   * read {@link #state}.
+   * Calls {@code listener} after each future state change, on the {@linkplain
+   * dev.rondo.etcd.kv.KvClient#executor client's executor}. The current state is not reported. To
+   * avoid missing a state, register the listener first, and then read {@link #state}.
    */
   default Subscription onStateChange(Consumer<CacheState> listener) {
     throw new UnsupportedOperationException(

@@ -96,9 +96,13 @@ public interface Transaction {
    * after a conflict, so a repeated run always reads from etcd.
    *
    * <p>If the cache was out of date, the commit detects that as an ordinary conflict. However, a
-   * run that only reads or that throws an exception has no commit, so it may see an older state of
-   * the store. Such a run is repeated without the cache if this connection had already seen a newer
-   * revision than the snapshot's when the run began.
+   * run that only reads or that throws an exception has no commit. Its result or exception can
+   * therefore reach the caller even if it is based on outdated data.
+   *
+   * <p>That data is never older than what this connection has already seen, such as its own earlier
+   * writes. When a run begins, the client notes the highest revision that the connection has seen,
+   * for any key. If the cache's revision is lower and the run has no commit, the client discards
+   * the result or exception, and runs the function again without the cache.
    *
    * @throws IllegalArgumentException if the cache belongs to another connection or namespace
    */

@@ -38,8 +38,9 @@ public interface Watch extends AutoCloseable {
    * not change when the watch resumes after a disconnect.
    *
    * <p>A watch with {@link WatchOptions#currentFirst()} reads its range first, and is created on
-   * the server only after the last page has been consumed. Until then, this method returns {@link
-   * ResponseHeader#NONE}. You can see that value with an iterator, for example.
+   * the server only after the last page has been consumed. Until a watch has been created, this
+   * method returns {@link ResponseHeader#NONE}. For example, {@code iterator.watch().header()} is
+   * {@code NONE} while you iterate over those pages.
    */
   default ResponseHeader header() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement header");
@@ -65,8 +66,8 @@ public interface Watch extends AutoCloseable {
 
   /**
    * Registers a listener that is called after each later change of the watch's state, on the
-   * connection's executor. To be sure that you miss no state, register the listener first and then
-   * read {@link #state}.
+   * {@linkplain dev.rondo.etcd.kv.KvClient#executor client's executor}. To be sure that you miss no
+   * state, register the listener first and then read {@link #state}.
    *
    * @return a subscription; close it to remove the listener
    */
@@ -81,7 +82,9 @@ public interface Watch extends AutoCloseable {
    * returned or, with an iterator, when you ask for the next batch.
    *
    * <p>To continue in a new watch without missing a change, start the new watch at {@code
-   * revision().next()}.
+   * revision().next()}. A watch with {@link WatchOptions#currentFirst()} has no revision until its
+   * last initial page has been consumed. If you replace it before then, set {@code currentFirst()}
+   * on the new watch instead of a start revision.
    */
   Revision revision();
 
@@ -95,13 +98,15 @@ public interface Watch extends AutoCloseable {
    *
    * <ul>
    *   <li>The state of the watch is neither {@link WatchState#ACTIVE} nor {@link WatchState#STALE}.
-   *   <li>The server is older than etcd 3.4.25 or 3.5.8. The notification could overtake changes in
-   *       those versions, so the client does not ask for it.
+   *   <li>The server runs etcd 3.4 before 3.4.25, or 3.5 before 3.5.8. The notification could
+   *       overtake changes in those versions, so the client does not ask for it.
    *   <li>The server is etcd's gRPC proxy, which does not answer progress requests.
    * </ul>
    *
-   * <p>If the watch started at a past revision, etcd may ignore the request until some key has been
-   * changed since the watch was created.
+   * <p>A request can also go unanswered, so call this method again if you still need the
+   * notification. For example, if the watch started at a past revision, requests may have no effect
+   * until the first write after the watch's creation. A write to any key counts, even outside the
+   * watched range.
    */
   void requestProgress();
 

@@ -32,8 +32,10 @@ import java.util.Optional;
  */
 public interface WatchEvent {
   /**
-   * Returns the revision at which a change was made or, for a notification, the revision up to
-   * which the notification applies.
+   * Returns the revision of this event. For a change, that is the revision at which the change was
+   * made. For {@link Progress} and {@link Reconnected}, it is the revision up to which the watch
+   * has delivered all changes. For {@link Resynced}, it is the revision at which the range was
+   * read.
    */
   Revision revision();
 

@@ -21,9 +21,10 @@ import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
  * }
  * }</pre>
  *
- * <p>A watch calls its listener on the connection's executor, one call at a time and in order, so a
- * listener that serves only one watch does not have to be thread-safe. The listener may block, and
- * it may make calls to etcd. A slow listener delays only its own watch.
+ * <p>A watch calls its listener on the {@linkplain dev.rondo.etcd.kv.KvClient#executor client's
+ * executor}, one call at a time and in order, so a listener that serves only one watch does not
+ * have to be thread-safe. The listener may block, and it may make calls to etcd. A slow listener
+ * delays only its own watch.
  */
 @FunctionalInterface
 public interface WatchListener {
@@ -49,8 +50,9 @@ public interface WatchListener {
    * already logged. This method does not report disconnects or errors from etcd.
    *
    * <p>After an exception from {@code onBatch}, the watch continues with the next batch, and does
-   * not deliver the rest of the failed batch again. To continue with the next event instead, use
-   * {@link WatchBatch#forEachEvent}.
+   * not deliver the rest of the failed batch again. To lose only the event that failed, process the
+   * events with {@link WatchBatch#forEachEvent} in {@code onBatch}. {@code forEachEvent} catches
+   * and logs each exception itself, so {@code onError} is not called for those exceptions.
    */
   default void onError(Throwable thrown) {}
 }
