@@ -147,7 +147,7 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Decodes these bytes with {@code codec}. Use this method for a key, for example. For a value,
+   * Decodes these bytes with {@code codec}. This method is mainly useful for keys. For a value,
    * prefer {@link KeyValue#value(Codec)}, whose exception tells you which key has the invalid
    * value.
    *

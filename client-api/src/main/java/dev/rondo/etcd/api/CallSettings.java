@@ -274,9 +274,10 @@ public final class CallSettings {
      * because <b>writes that are sent together share a revision</b>. Do not enable batching for
      * keys that you order by their revisions.
      *
-     * <p>Each call still has its own result or failure. A call is sent immediately unless other
-     * calls of the same kind are in flight. In that case, it waits at most 10 milliseconds for
-     * those calls to complete.
+     * <p>Each call still has its own result or failure. Gets, puts and deletes are batched
+     * separately, so a put never waits for a delete. A call is sent immediately unless at least two
+     * calls that it could share a batch with are in flight. In that case, it waits at most 10
+     * milliseconds for those calls to complete.
      */
     public Builder batching(boolean batching) {
       this.batching = batching;
@@ -299,8 +300,8 @@ public final class CallSettings {
     /**
      * Sets whether calls are reported to call observers as background work. Observers keep
      * background calls out of traces, and count them separately from the application's other calls.
-     * Use this setting for work that no request is waiting for, such as polling. It does not change
-     * how calls are sent or retried. The default is false.
+     * Use this setting for work such as polling, which is not part of serving your application's
+     * incoming requests. It does not change how calls are sent or retried. The default is false.
      */
     public Builder background(boolean background) {
       this.background = background;

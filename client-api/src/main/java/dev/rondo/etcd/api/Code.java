@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>etcd's errors</b>, from {@link #EMPTY_KEY} to {@link #DUPLICATE_WATCH_ID}. Each error
  *       that etcd defines in its {@code rpctypes} package has a code. The client recognizes these
- *       errors by their {@linkplain #text text}, because gRPC status codes are ambiguous, and three
- *       of them changed in etcd 3.6.
+ *       errors by their {@linkplain #text text}, because many errors share one gRPC status code,
+ *       and because etcd 3.6 gave three errors a different status code.
  *   <li><b>gRPC status codes</b>, from {@link #CANCELLED} to {@link #UNAUTHENTICATED}. If the
  *       client does not recognize the text of an error, it uses the code for the gRPC status, and
  *       includes the text in the exception's message. A later release may give such an error its
@@ -107,7 +107,11 @@ public enum Code {
       Category.CONFLICT),
   /** {@code etcdserver: too many learner members in cluster}. */
   TOO_MANY_LEARNERS("etcdserver: too many learner members in cluster", Category.CONFLICT),
-  /** {@code etcdserver: cluster ID mismatch}. */
+  /**
+   * {@code etcdserver: cluster ID mismatch}. The client also reports this code itself if an
+   * endpoint belongs to a different cluster than the one that the client uses. For a cluster that
+   * was restored from a backup, see {@code ConnectionBuilder.allowNewCluster}.
+   */
   CLUSTER_ID_MISMATCH("etcdserver: cluster ID mismatch", Category.NEEDS_OPERATOR),
   /**
    * {@code etcdserver: request is too large}: the request exceeds the server's {@code
@@ -179,7 +183,10 @@ public enum Code {
   NOT_CAPABLE("etcdserver: not capable", Category.RETRY_LATER),
   /** {@code etcdserver: server stopped}. */
   STOPPED("etcdserver: server stopped", Category.RETRY_LATER, WriteOutcome.UNKNOWN),
-  /** {@code etcdserver: request timed out}. */
+  /**
+   * {@code etcdserver: request timed out}: etcd's own timeout expired, not the call's timeout. As
+   * with the other {@code TIMEOUT} codes, a write may have been applied.
+   */
   TIMEOUT("etcdserver: request timed out", Category.RETRY_LATER, WriteOutcome.UNKNOWN),
   /** {@code etcdserver: request timed out, possibly due to previous leader failure}. */
   TIMEOUT_DUE_TO_LEADER_FAIL(
@@ -196,7 +203,10 @@ public enum Code {
       "etcdserver: request timed out, waiting for the applied index took too long",
       Category.RETRY_LATER,
       WriteOutcome.UNKNOWN),
-  /** {@code etcdserver: unhealthy cluster}. */
+  /**
+   * {@code etcdserver: unhealthy cluster}: too few members are healthy, for example to add or
+   * remove a member safely.
+   */
   UNHEALTHY("etcdserver: unhealthy cluster", Category.RETRY_LATER),
   /** {@code etcdserver: corrupt cluster}. */
   CORRUPT("etcdserver: corrupt cluster", Category.NEEDS_OPERATOR),
@@ -288,9 +298,9 @@ public enum Code {
   /** The server's response is inconsistent, or does not match the request. */
   MALFORMED_RESPONSE(Category.UNKNOWN, WriteOutcome.UNKNOWN),
   /**
-   * The write was not applied, because one of the client's guards does not hold. A guard is a
-   * condition that the client adds to each write, for example that a distributed lock is still
-   * held.
+   * The write was not applied, because a guard does not hold. A guard is a condition that a guarded
+   * client adds to each of its writes. You get a guarded client from {@code KvClient.guardedBy}, or
+   * from {@code HeldLock.kv()}, whose guard is that the lock is still held.
    */
   GUARD_FAILED(Category.CONFLICT, WriteOutcome.NOT_APPLIED),
   /**
@@ -439,9 +449,9 @@ public enum Code {
   }
 
   /**
-   * Returns whether a write that failed with this code may have been applied, judging by the code
-   * alone. When you handle a failed call, use {@link EtcdException#outcome} instead, which also
-   * takes the request and all its attempts into account.
+   * Returns {@link WriteOutcome#UNKNOWN} if a write that failed with this code may have been
+   * applied, judging by the code alone. When you handle a failed call, use {@link
+   * EtcdException#outcome} instead, which also takes the request and all its attempts into account.
    */
   public WriteOutcome outcome() {
     return outcome;

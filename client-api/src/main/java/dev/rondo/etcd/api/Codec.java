@@ -58,8 +58,9 @@ public interface Codec<T> {
    * </ul>
    *
    * <p>If a function throws a checked exception, the codec wraps it in an {@link
-   * IllegalArgumentException}. If the failure is reported as a {@link DecodingException}, {@link
-   * DecodingException#thrown} returns the original checked exception.
+   * IllegalArgumentException}. {@link KeyValue#value(Codec)} and {@link Bytes#as} throw a {@link
+   * DecodingException} instead, whose {@link DecodingException#thrown thrown()} method returns the
+   * original checked exception.
    */
   static <T> Codec<T> ofBytes(Encoder<? super T> encoder, Decoder<? extends T> decoder) {
     Objects.requireNonNull(encoder, "encoder");

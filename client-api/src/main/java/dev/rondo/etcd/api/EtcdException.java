@@ -137,8 +137,9 @@ public class EtcdException extends RuntimeException {
   }
 
   /**
-   * Returns whether a write may have been applied. For reads this is always {@link
-   * WriteOutcome#NOT_APPLIED}.
+   * Returns {@link WriteOutcome#NOT_APPLIED} if the call certainly changed nothing, which is always
+   * true for a read. Otherwise returns {@link WriteOutcome#UNKNOWN}. That includes a {@link
+   * ResultLostException}, although its write is known to have been applied.
    */
   public WriteOutcome outcome() {
     return outcome;

@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  * <p>There are three ways to retry a write safely:
  *
  * <ul>
- *   <li>Enable {@link CallSettings.Builder#exactlyOnce}. The client then finds out by itself
- *       whether an attempt was applied, and retries only if it was not.
+ *   <li>Enable {@link CallSettings.Builder#exactlyOnce}. The client then retries the write, and
+ *       etcd applies at most one of the attempts.
  *   <li>If applying the write twice has the same effect as applying it once, enable {@link
  *       CallSettings.Builder#idempotent(boolean)}. The client then retries the write after
  *       transient errors.
- *   <li>Retry the write yourself, in a transaction that compares the key's revision.
+ *   <li>Make the write conditional from the first attempt on, and retry it yourself. Read the key's
+ *       mod revision once, and send each attempt as a transaction that requires that same mod
+ *       revision. Only one attempt can then succeed. Making only the retry conditional is not
+ *       enough, because a delayed first attempt could still be applied after the retry.
  * </ul>
  */
 public class OutcomeUnknownException extends EtcdException {

@@ -128,8 +128,9 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   void replaceEndpoints(Collection<String> urls);
 
   /**
-   * Replaces all TLS settings, including the server name and the set of files to reload. This
-   * method does not wait for the endpoints to reconnect.
+   * Replaces all TLS settings, including the server name. The client stops checking the previous
+   * certificate and key files for changes, and checks the files in {@code tls} instead. This method
+   * does not wait for the endpoints to reconnect.
    *
    * <p>The client replaces its TCP connections one by one, without failing any call. If the new
    * settings do not work for an endpoint, the client keeps using the old TCP connection to that
@@ -176,14 +177,15 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   /**
    * Closes the connection, and fails all calls that are in flight. Closing it again has no effect.
    *
-   * <p>If a member is connected, this method first waits for cleanup work:
+   * <p>This method does not release locks or leases that are still open. But if a member is
+   * connected, it first waits for two kinds of cleanup, one after the other:
    *
-   * <ul>
-   *   <li>It waits up to 2 s for locks and leases that are in the process of being released. A lock
-   *       that has just been lost gets up to 2 s more, because its loss listeners run before it is
-   *       released.
-   *   <li>It waits up to 2 s while the helper keys (slots) of exactly-once writes are deleted.
-   * </ul>
+   * <ol>
+   *   <li>If a lock or a lease is already being released, it waits up to 2 s for that release. If a
+   *       lock has just been lost, it waits up to 4 s, because the client gives your code 2 s to
+   *       stop using the lock before it deletes the lock key.
+   *   <li>It deletes the helper keys (slots) of exactly-once writes, and waits up to 2 s for that.
+   * </ol>
    *
    * <p>When this method returns, the client's I/O threads have terminated, unless another
    * connection still uses them.

@@ -176,19 +176,31 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets whether the client accepts a new cluster ID as soon as a majority of the members report
-   * it, even if the cluster has only one member. The cluster ID changes when etcd is restored from
-   * a backup as a new cluster. This setting also lets the client switch to another cluster if the
-   * SRV records list only new hosts, unless the client uses {@link #followMembers}.
+   * Sets whether the client accepts a new cluster ID more readily. The ID can change because etcd
+   * was restored from a backup, but also because an address has been reassigned to an unrelated
+   * cluster. Until the client accepts a new ID, it rejects the members that report that ID with
+   * {@link Code#CLUSTER_ID_MISMATCH}.
    *
-   * <p>By default, the client accepts a new ID only if all endpoints report it, and those endpoints
-   * lead to at least two members. Until then, the client rejects the new ID with {@link
-   * Code#CLUSTER_ID_MISMATCH}, because an address may have been reassigned to a different cluster.
+   * <p>By default, all endpoints must report the new ID, and they must reach at least two different
+   * members. With {@linkplain #discover DNS discovery}, at least one of those endpoints must also
+   * have been connected to the old cluster before.
    *
-   * <p>Two rules apply with or without this setting. Endpoints that have never led to the old
-   * cluster cannot outvote endpoints that have. And the client does not switch while a configured
-   * endpoint still responds with the old ID. With {@link #followMembers}, the endpoints that count
-   * are those in the latest member list.
+   * <p>If this setting is true, a majority of the members at the client's endpoints is enough. For
+   * example, two of three members are enough, and so is the only member of a single-member cluster.
+   * With DNS discovery, the hosts may all be new, unless you also use {@link #followMembers}. The
+   * risk is that a wrong DNS record or proxy can make the client switch to an unrelated cluster.
+   *
+   * <p>Two more conditions apply with or without this setting:
+   *
+   * <ul>
+   *   <li>No configured endpoint may still respond with the old ID.
+   *   <li>If some of the current endpoints have been connected to the old cluster, at least half of
+   *       those endpoints must report the new ID.
+   * </ul>
+   *
+   * <p>With {@code followMembers}, the client normally counts the URLs in the old cluster's last
+   * member list instead of the configured endpoints. For details, see "A new cluster ID" in the
+   * manual ({@code docs/guide/backup-and-restore.md}).
    *
    * @param allow false by default
    */
@@ -263,11 +275,12 @@ public final class ConnectionBuilder<T> {
    * Authenticates like {@link #user(String, char[])}, but calls {@code supplier} for each login, so
    * that the user name and the password can change while the connection is open.
    *
-   * <p>If the server rejects the credentials, or the supplier throws or returns null, the client
-   * calls the supplier again after a backoff that grows from 0.5 s to 8 s. Meanwhile, etcd calls
-   * wait. If they time out, they fail with {@link Code#AUTH_FAILED} or {@link
-   * Code#UNAUTHENTICATED}. The client never shows the message of the supplier's exception, because
-   * it may contain a secret.
+   * <p>If the server rejects the credentials, the client asks the supplier again after a backoff
+   * that grows from 0.5 s to 8 s. If the supplier throws or returns null, the client asks it again
+   * after 0.5 s. Your calls to etcd wait in the meantime. A call that times out fails with {@link
+   * Code#AUTH_FAILED} if the credentials were rejected, or with {@link Code#UNAUTHENTICATED} if the
+   * supplier failed. The client never shows the message of the supplier's exception, because it may
+   * contain a secret.
    *
    * @param supplier is called on the connection's threads, by one thread at a time. It may block,
    *     and is interrupted after 30 s or when the connection is closed. It must not use this
@@ -306,9 +319,9 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sends an authentication token from {@code supplier} with every call. The client calls the
-   * supplier before the first etcd call, and again whenever a server rejects the token, but at most
-   * every 500 ms. etcd calls wait for a valid token, up to their timeout.
+   * Sends an authentication token from {@code supplier} with every call. The client asks the
+   * supplier before the first call, and again whenever a server rejects the token, but at most
+   * every 500 ms. Your calls to etcd wait for a valid token, up to their timeout.
    *
    * @param supplier returns a token of visible ASCII characters. It is called under the same
    *     threading rules as the supplier of {@link #userFrom(Supplier)}.
@@ -362,9 +375,12 @@ public final class ConnectionBuilder<T> {
    * Sets the key prefix for slots, the small helper keys in which exactly-once writes record that
    * they were applied.
    *
-   * <p>The client does not add a namespace to this prefix, so a namespaced client sees the slots
-   * only if the slot prefix starts with its namespace. The watches and caches of this connection
-   * skip all keys under the slot prefix, unless their whole range lies inside that prefix.
+   * <p>All namespaces share this prefix, because no namespace is added to it. Exactly-once writes
+   * therefore work in every namespace, and reads in a namespace return slots only if you put the
+   * slot prefix inside that namespace.
+   *
+   * <p>The watches and caches of this connection skip all keys under the slot prefix. To watch the
+   * slots themselves, watch a range that lies entirely inside the slot prefix.
    *
    * @param prefix must end with a slash, and must not be used for any other keys; {@code
    *     _rondo/slots/} by default
@@ -441,12 +457,13 @@ public final class ConnectionBuilder<T> {
    * Code#RESPONSE_TOO_LARGE}.
    *
    * <p>The limit must allow for the largest watch response. etcd fills a watch response with events
-   * up to its {@code --max-request-bytes} plus 512 KiB, which is 2 MiB by default. A single event
-   * can be larger: if it includes the previous value, up to twice {@code --max-request-bytes}. With
-   * etcd's default settings, 4 MiB is enough.
+   * up to its {@code --max-request-bytes} (1.5 MiB by default) plus 512 KiB. A single event can be
+   * larger: if it includes the previous value, up to twice {@code --max-request-bytes}. With etcd's
+   * default settings, a limit of 4 MiB is enough.
    *
-   * @param bytes at least 1. The default is half of the memory that the JVM has for gRPC messages,
-   *     which is usually the maximum heap size, but it is always less than 2 GiB.
+   * @param bytes at least 1. The default is half of the maximum heap size, capped at 2 GiB. If the
+   *     JVM's direct memory limit is below the heap size but above 64 MiB, the client uses half of
+   *     the direct memory limit instead, because gRPC then buffers responses in direct memory.
    */
   public ConnectionBuilder<T> maxResponseBytes(int bytes) {
     requireAtLeast("maxResponseBytes", 1, bytes);
@@ -472,8 +489,8 @@ public final class ConnectionBuilder<T> {
    * CallSettings.Builder#timeout call timeout} does that.
    *
    * <p>If a member completes the handshakes but does not respond in time, it may only be busy. The
-   * client then doubles the timeout for each further attempt, up to four times the configured
-   * value. Whatever the value, Netty ends a TLS handshake after 10 s.
+   * client then doubles the timeout for the next attempt, and once more if necessary: by default,
+   * from 3 s to 6 s, and then to 12 s. Whatever the value, Netty ends a TLS handshake after 10 s.
    *
    * @param timeout between 100 ms and one hour; 3 s by default
    * @throws IllegalArgumentException if {@code timeout} is outside that range
@@ -489,20 +506,27 @@ public final class ConnectionBuilder<T> {
    * Configures the liveness check, which detects a member that has stopped responding although its
    * TCP connection is still open.
    *
-   * <p>If a call is waiting at an endpoint, and no data has arrived from that endpoint for {@code
-   * threshold}, the client sends it a small test request, called a probe. If the endpoint is slow
-   * to answer the probe while another endpoint responds, waiting reads and new calls go to other
-   * endpoints. If the endpoint does not answer within {@code probe}, the client disconnects it, and
-   * its calls in flight fail or are retried according to the usual retry rules. However, writes
-   * keep waiting at that endpoint for as long as no other TCP connection responds.
+   * <ol>
+   *   <li>If a call is waiting for a member that has sent no data for {@code threshold}, the client
+   *       sends that member a small test request, called a probe.
+   *   <li>If the probe is unanswered for about 100 ms while another member responds, the client
+   *       sends the silent member no new calls, and retries its pending reads on other members.
+   *   <li>If the probe is unanswered for {@code probe}, the client abandons the TCP connection and
+   *       starts to reconnect.
+   * </ol>
    *
-   * <p>The client extends these times if the endpoint has a high latency or is transferring large
-   * messages, if no other endpoint responds either, and while this process gets no CPU time. For
-   * details, see "The liveness check" in the manual.
+   * <p>The abandoned connection stays open for writes that were already sent on it and cannot be
+   * retried safely. Those writes fail with an unknown outcome when they time out, or as soon as the
+   * cluster turns out to work without the silent member.
+   *
+   * <p>The client waits longer in some situations, for example if the member is far away, if a
+   * large message is in transit, or if no other member responds either. Time in which your process
+   * does not run is not counted. For details, see "The liveness check" in the manual.
    *
    * <p>With shorter times, the client disconnects a frozen member sooner, but it also disconnects a
-   * healthy member whose CPU or network stalls for that long. On a network with packet loss, a
-   * {@code probe} of 3 s lets writes survive a stall instead of failing with an unknown outcome.
+   * healthy member whose CPU or network stalls for that long. If your network loses packets, raise
+   * {@code probe}, for example to 3 s. Writes then survive a stall of a second or two, instead of
+   * failing with an unknown outcome.
    *
    * @param threshold how long an endpoint may be silent before it is probed; between 100 ms and one
    *     hour, and 100 ms by default
@@ -525,7 +549,8 @@ public final class ConnectionBuilder<T> {
    * most this interval plus about half a second. This setting has no effect on etcd's Raft
    * heartbeats.
    *
-   * <p>A watch heartbeat is a linearizable read that counts one key. All watches and caches of a
+   * <p>A watch heartbeat is a linearizable, count-only read of a single key. It normally uses a key
+   * from a watched range, and needs no additional permission. All watches and caches of a
    * connection share one heartbeat. The client skips it while other calls to that member already
    * prove that the member is up to date.
    *

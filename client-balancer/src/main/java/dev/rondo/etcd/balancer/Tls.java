@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
  * not match, for example if the certificate is new but the key is still the old one. In that case,
  * the client keeps the previous credentials, logs one warning, and continues to check the files.
  *
- * <p>You can pass the untrimmed contents of a password file as a password. If a password does not
- * open its key or store, the client tries again without trailing line breaks and without a leading
- * byte order mark.
+ * <p>Encrypted private keys, key stores and trust stores need a password. If you read that password
+ * from a file, you do not have to trim it. If a password does not open its key or store, the client
+ * tries again without trailing line breaks and without a leading byte order mark.
  *
  * <p>Each endpoint's certificate is verified against the host in the endpoint's URL, unless {@link
  * Builder#serverName} sets one name for all endpoints. {@link DnsSrv} has stricter rules for SRV
@@ -267,8 +267,12 @@ public final class Tls {
     /**
      * Uses your own JDK {@code SSLContext} for the trusted certificates, the client certificate,
      * the protocols and the cipher suites. The client still verifies host names. It does not reload
-     * anything, so you are responsible for updating the context's certificates and for limiting how
-     * long its TLS sessions can be resumed.
+     * the context's certificates.
+     *
+     * <p>To rotate certificates, pass settings with a new context to {@link Connection#replaceTls}.
+     * If you instead swap certificates within one context, also invalidate its cached TLS sessions.
+     * A new TCP connection that resumes an old session keeps the old client certificate, and is not
+     * verified against the new CAs.
      *
      * @param context an initialized context; cannot be combined with other trust or identity
      *     settings

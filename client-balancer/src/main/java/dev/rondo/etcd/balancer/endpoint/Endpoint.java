@@ -30,8 +30,9 @@ import java.util.stream.Collectors;
  * http://[fe80::1%eth0]:2379}, are accepted.
  *
  * @param scheme the transport
- * @param host the host name or IP address, in lower case. An IPv6 address has no brackets, and its
- *     zone is kept as it was written. For a Unix domain socket, this is the path of the socket file
+ * @param host the host name or IP address, in lower case. An IPv6 address has no brackets. Its zone
+ *     keeps its case and its escaping, so {@code [fe80::1%25eth0]} becomes {@code fe80::1%25eth0}.
+ *     For a Unix domain socket, this is the path of the socket file
  * @param port 1 to 65535, or 0 for a Unix domain socket
  */
 public record Endpoint(Scheme scheme, String host, int port) {
@@ -105,9 +106,9 @@ public record Endpoint(Scheme scheme, String host, int port) {
    * Parses the URL of a single endpoint. For a list of endpoints, or an address without a scheme,
    * use {@code ConnectionBuilder.endpoints} instead.
    *
-   * @throws IllegalArgumentException if {@code url} is not a URL with a supported scheme, or if it
-   *     has user info, a path, a query or a fragment. The message quotes the URL, but never a
-   *     password in it
+   * @throws IllegalArgumentException if {@code url} is not a URL with a supported scheme, or if an
+   *     {@code http} or {@code https} URL has user info, a query, a fragment, or a path other than
+   *     {@code /}. The message quotes the URL, but never a password in it
    */
   public static Endpoint parse(String url) {
     requireNonNull(url, "url");

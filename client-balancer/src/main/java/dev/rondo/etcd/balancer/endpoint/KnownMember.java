@@ -5,9 +5,10 @@ import java.util.Optional;
 
 /**
  * A member that the client is connected to or is trying to reach, as returned by {@code
- * Connection.members()}. The verdict only changes after a new verdict has lasted for about 3 s, so
- * it ignores brief faults and is suitable for metrics and alerts. If the client does not know which
- * member is at an endpoint, that endpoint is listed as a member without an ID.
+ * Connection.members()}. The verdict ignores brief faults, so it is suitable for metrics and
+ * alerts. It changes once a new verdict has lasted for about 3 s, or if brief faults keep
+ * recurring. If the client does not know which member is at an endpoint, that endpoint is listed as
+ * a member without an ID.
  *
  * @param id the member ID; empty if the client has never reached the member, and behind an L7
  *     (gRPC) load balancer

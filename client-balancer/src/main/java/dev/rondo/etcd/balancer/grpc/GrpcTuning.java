@@ -12,8 +12,9 @@ import java.util.function.Consumer;
  * Settings that add gRPC interceptors to the client and customize its gRPC channel. Create them
  * with {@link #builder()}, and pass them to the client builder's {@code grpc} method. Immutable.
  *
- * <p>Interceptors see every attempt, including retries, but cannot replace Rondo's retry rules. An
- * interceptor must not block.
+ * <p>Interceptors see each attempt as a separate gRPC call, including retries. Rondo retries by its
+ * own rules, whichever interceptors you add. Do not retry in an interceptor as well, because a
+ * write could then be applied twice. An interceptor must not block.
  *
  * <p>Do not change the channel's retries, name resolution, load balancing, credentials or
  * authority. Rondo controls these itself, and changing them breaks the client.
