@@ -90,9 +90,12 @@ public final class Campaign implements AutoCloseable {
 
   /**
    * Withdraws this process from the election. If the process is the leader, this method interrupts
-   * the task, waits for the task to end, and only then resigns. It waits for etcd's confirmation in
-   * the same way as {@link Session#close}. If the task itself calls this method, the method returns
-   * without waiting. Calling it again has no further effect, but waits again.
+   * the task, waits for the task to end, and only then resigns. It then waits for etcd to confirm
+   * the resignation, for at most the call timeout, or for two seconds while no endpoint is
+   * reachable.
+   *
+   * <p>You can call this method more than once, and each call waits until the campaign has ended.
+   * Only a call from the task itself returns without waiting.
    *
    * <p>If the task is still running after one TTL (time to live), the client logs a warning with
    * the task's stack trace, and this method continues to wait.
@@ -146,8 +149,8 @@ public final class Campaign implements AutoCloseable {
 
   /**
    * Closes the campaign like {@link #close}, but without blocking. The future never fails. It
-   * completes on the campaign's thread, unless the task has called {@code System.exit} on that
-   * thread.
+   * normally completes on the campaign's thread. If the task has called {@code System.exit}, which
+   * blocks that thread, the future completes on one of the client's own threads instead.
    */
   public CompletableFuture<Void> closeAsync() {
     isStopped = true;
@@ -292,7 +295,8 @@ public final class Campaign implements AutoCloseable {
       if (next.cancel(true) || next.isCompletedExceptionally()) {
         throw e;
       }
-      // left to the next step, so that the caller can close this result
+      // The step completed just as the interrupt arrived. Return its result so that the caller can
+      // close it, and leave the interrupt for the next step to handle.
       Thread.currentThread().interrupt();
       return next.join();
     }

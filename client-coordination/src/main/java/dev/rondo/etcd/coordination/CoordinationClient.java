@@ -81,9 +81,10 @@ public final class CoordinationClient {
    * TTL (time to live). The TTL determines how long other processes have to wait after this process
    * has crashed. It does not limit how long you can hold a lock.
    *
-   * <p>There is nothing to close. Locks and elections with the same TTL share one session. The
-   * client opens that session when it is needed, and ends it after it has been idle for 30 to 60
-   * seconds. The returned client does not use a session that was set with {@link #with(Session)}.
+   * <p>Locks and elections with the same TTL share one {@link Session}, except that a {@link
+   * Campaign} opens its own sessions. You do not have to close the shared session: the client opens
+   * it when it is needed, and ends it after it has been idle for 30 to 60 seconds. The returned
+   * client does not use a session that was set with {@link #with(Session)}.
    *
    * @param ttl at least one second; rounded up to whole seconds, and etcd may grant a longer TTL
    */
@@ -141,14 +142,21 @@ public final class CoordinationClient {
    * client shares this client's session, and the settings of that session do not change.
    *
    * <p>{@link Lock#acquire} and {@link Election#campaign} use the timeout that you pass to them
-   * instead of the call timeout. The setting {@code idempotent} affects only your writes through
-   * {@link HeldLock#kv}.
+   * instead of the call timeout.
+   *
+   * <p>All settings apply to your own calls through {@link HeldLock#kv}. The client ignores the
+   * setting {@code idempotent} when it acquires or releases a lock, updates a counter or registers
+   * an instance, because it knows which of those writes are safe to repeat.
    */
   public CoordinationClient with(CallSettings settings) {
     return new CoordinationClient(recipes.with(settings), leases.with(settings));
   }
 
-  /** Returns a client that opens sessions and groups without blocking. */
+  /**
+   * Returns an asynchronous client, whose {@code session} and {@code group} methods return futures.
+   * Locks, elections and counters have their own asynchronous methods, such as {@link
+   * Lock#acquireAsync}.
+   */
   public AsyncCoordinationClient async() {
     return new AsyncCoordinationClient(recipes, leases);
   }
@@ -277,8 +285,11 @@ public final class CoordinationClient {
   }
 
   /**
-   * Returns the distributed counter that is stored in the key {@code name}. Keep and reuse the
-   * result, because the IDs that {@link Counter#next(int)} reserves belong to that object.
+   * Returns the distributed counter that is stored in the key {@code name}.
+   *
+   * <p>If you generate IDs with {@link Counter#next(int)}, keep and reuse the result. Each {@code
+   * Counter} object reserves a block of IDs, and hands them out locally. A new object still returns
+   * unique IDs, but it has to reserve a new block, and the rest of the old block is wasted.
    */
   public Counter counter(String name) {
     return new Counter(recipes, name);

@@ -131,18 +131,25 @@ public final class Election {
 
   /**
    * Runs {@code task} on the calling thread like {@link #lead}, but rejoins the election each time
-   * the leadership is lost, and then runs the task again. This method returns when the task returns
-   * while this process is still the leader.
+   * the leadership is lost, and then runs the task again. If the task finishes normally without
+   * having lost the leadership, this method resigns and returns.
    *
    * <p>If the task throws a transient etcd error, such as the {@code OutcomeUnknownException} of a
    * write during a failover, this method resigns, logs a warning, and rejoins the election after a
-   * backoff of 0.1 to 5 seconds. An error counts as transient if its code is in the category {@code
-   * RETRY_LATER}, or is in the category {@code UNKNOWN} and implies an unknown outcome. The error
-   * may be wrapped in a {@link CompletionException} or an {@link ExecutionException}. A {@link
-   * MisconfigurationException} never counts as transient.
+   * backoff of 0.1 to 5 seconds. The error may be wrapped in a {@link CompletionException} or an
+   * {@link ExecutionException}. The error's {@link Code} decides whether it counts as transient
+   * here:
    *
-   * <p>If the task throws anything else while this process is the leader, this method resigns, logs
-   * the exception, and rethrows it.
+   * <ul>
+   *   <li>All codes in the category {@link Code.Category#RETRY_LATER} count, including timeouts.
+   *   <li>The codes {@code UNKNOWN}, {@code ABORTED}, {@code MALFORMED_RESPONSE}, {@code SLOT_LOST}
+   *       and {@code RESULT_LOST} also count.
+   *   <li>A {@link MisconfigurationException} never counts, whatever its code.
+   * </ul>
+   *
+   * <p>If the task throws anything else while this process is the leader, this method resigns and
+   * rethrows the exception. It also logs the exception, unless that merely reports an interrupt, a
+   * cancellation or a closed client.
    *
    * @param value identifies the leader to other processes, for example by its address
    */
@@ -365,8 +372,11 @@ public final class Election {
    * have to be a candidate.
    *
    * <p>This method blocks until the current leader is known. The listener runs on the connection's
-   * executor. Like the listener of a {@link KeyCache}, it can miss intermediate changes only after
-   * a compaction, or if it falls far behind.
+   * executor.
+   *
+   * <p>The listener can skip short-lived leaders or values in two cases: etcd has compacted changes
+   * before the client received them, or the listener is so slow that too many changes queue up (see
+   * {@link dev.rondo.etcd.kv.cache.CacheListener}). The listener still receives the latest leader.
    *
    * @return a subscription; close it to stop observing
    */

@@ -157,7 +157,8 @@ public class HeldLock implements AutoCloseable {
    * <p>A write that failed with an unknown outcome may still be applied later, as long as this lock
    * is held. It can then overwrite a write that you made after it.
    *
-   * @throws EtcdException with code {@code GUARD_FAILED} if the lock is no longer held
+   * @throws EtcdException with code {@code GUARD_FAILED} if {@link #isHeld} is already false when
+   *     you call {@code kv()}
    */
   public KvClient kv() {
     if (!isHeld()) {
@@ -176,21 +177,31 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} once if this lock is lost, so that you can stop your work. A loss is any
-   * end of the lock that the application did not ask for. If the lock is already lost, the listener
-   * is called soon. It is not called after the lock has been closed. The listener runs on the
-   * connection's executor.
+   * Calls {@code listener} once if this lock is lost, so that you can stop your work. A lock is
+   * lost if it ends before you have closed it. That includes closing the lock's session or the
+   * connection first. If the lock is already lost, the listener is called soon. It is not called
+   * after the lock has been closed. The listener runs on the connection's executor.
    *
-   * <p>After a loss, the client waits up to two seconds for the listeners before it deletes the
-   * lock key or revokes the lease, which lets the next holder start. The next holder can start
-   * earlier if the lease expires or somebody else deletes the key. The client stops waiting for a
-   * listener that closes the client or calls {@code System.exit}, so stop your work before you do
-   * either.
+   * <p>The key of a lost lock may still be in etcd, for example if the client ended the session
+   * because a renewal was overdue. The client then waits up to two seconds for the listeners, and
+   * only afterwards frees the lock for the next holder. The next holder does not wait for the
+   * listeners if the lease expires, if you close the session, or if somebody else deletes the key.
    *
-   * <p>If the client runs a {@linkplain Election.LeaderTask leader's task}, the listeners of a lost
-   * leadership are called even if the task ends before they have started. They are also called if
-   * the task has called {@code System.exit}. In both cases, a listener that the executor has not
-   * started after one second runs on one of the client's own threads instead.
+   * <p>In a listener, stop your work before you call {@code System.exit} or close the {@code Etcd}
+   * client or its connection. After either call, the client counts the listener as finished.
+   *
+   * <p>Two more rules apply if this lock is a {@link Leadership} for which the client runs a {@link
+   * Election.LeaderTask LeaderTask}:
+   *
+   * <ul>
+   *   <li>The client closes the leadership when the task ends. If the leadership was lost, the
+   *       client first calls the listeners, even if the task ended before they could start.
+   *   <li>If the task calls {@code System.exit}, the client gives up the leadership after about one
+   *       TTL, or as soon as its {@link Campaign} is closed. That counts as a loss.
+   * </ul>
+   *
+   * <p>In both cases, a listener that the executor has not started after one second runs on one of
+   * the client's own threads instead.
    *
    * @return a subscription; close it to remove the listener
    */
@@ -222,8 +233,8 @@ public class HeldLock implements AutoCloseable {
    * release has not succeeded by then, it continues in the background. This method throws no
    * exception, and calling it again has no effect.
    *
-   * <p>While no endpoint is reachable, this method waits for only two seconds. The locks of one
-   * session share that wait, so closing several of them does not take longer. Interrupts are
+   * <p>While no endpoint is reachable, this method waits for only two seconds. If you close more
+   * locks of the same session right afterwards, those calls do not wait again. Interrupts are
    * handled as described in {@link dev.rondo.etcd.lease.LeaseHandle#close()}.
    */
   @Override

@@ -61,7 +61,8 @@ public final class Lock {
    * Acquires the lock only if it is free, like {@link #tryAcquire(Duration)} with a wait of zero.
    *
    * <p>Do not poll with this method, because every attempt is a write to etcd's Raft log, even if
-   * it fails. Pass a wait instead, or check {@link #holders} first.
+   * it fails. To wait for the lock, call {@link #tryAcquire(Duration)}. To find out whether the
+   * lock is free, call {@link #holders}.
    */
   public Optional<HeldLock> tryAcquire() {
     return tryAcquire(Duration.ZERO);

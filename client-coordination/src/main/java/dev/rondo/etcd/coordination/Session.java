@@ -123,8 +123,11 @@ public final class Session implements AutoCloseable {
   /**
    * Ends the session and revokes its lease, which deletes the keys of all its locks and
    * leaderships. Release your locks first, because a lock that is still held counts as {@linkplain
-   * HeldLock#onLoss lost}. This method waits for etcd in the same way as {@link KeptLease#close()}.
-   * Calling it again has no effect.
+   * HeldLock#onLoss lost}. Calling this method again has no effect.
+   *
+   * <p>This method waits for etcd's confirmation for at most the call timeout, or for two seconds
+   * while no endpoint is reachable. If the revocation fails, this method does not throw, and the
+   * lease expires by itself. For details, see {@link dev.rondo.etcd.lease.LeaseHandle#close()}.
    */
   @Override
   public void close() {

@@ -33,8 +33,11 @@ public interface KeptLease extends LeaseHandle {
    *
    * <p>The remaining time is measured with the client's own clock, so this also works while etcd is
    * unreachable. The listener runs on one of the client's own threads, so a busy application
-   * executor does not delay it. Once the threshold has been reached, the listener is called even if
-   * a later renewal succeeds. It is not called after this handle has been closed.
+   * executor does not delay it. It is not called after this handle has been closed.
+   *
+   * <p>A call of the listener does not prove that the lease is lost. An overdue renewal may still
+   * succeed, even just before the listener starts. If you then resume your work, register the
+   * listener again.
    *
    * @param before how long the work takes to stop; between zero and a third of the TTL
    * @return a subscription that removes the listener when you close it
@@ -68,8 +71,12 @@ public interface KeptLease extends LeaseHandle {
 
   /**
    * Returns another handle for this lease, so that several parts of an application can each use the
-   * lease and close their own handle. The lease is revoked only when the last handle is closed.
-   * Calling {@link #release} on any of the handles closes all of them.
+   * lease and close their own handle. The client keeps the lease alive until the last handle is
+   * closed. Closing the last handle revokes the lease, unless the first handle came from {@link
+   * LeaseClient#keep(LeaseId)}.
+   *
+   * <p>Calling {@link #release} on any handle closes all handles without revoking the lease. The
+   * keys then remain until the lease expires.
    *
    * @throws IllegalStateException if this handle is closed or the lease is lost
    */

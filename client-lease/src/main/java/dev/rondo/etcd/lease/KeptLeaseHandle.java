@@ -203,7 +203,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public void close() {
-    Duration remaining = status().remaining(); // read first: the revocation can make it zero
+    Duration remaining = status().remaining();
     endOnOwnThread().await(renewer.revocationWait(), remaining);
   }
 

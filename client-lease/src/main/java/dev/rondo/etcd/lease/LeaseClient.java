@@ -111,15 +111,17 @@ public class LeaseClient {
   /**
    * Grants a lease with an ID that you choose. The client does not renew the lease.
    *
+   * <p>If etcd is out of space, it may grant the lease and still fail the call with {@code
+   * NO_SPACE}. Unlike {@link #grant(Duration)}, this method does not revoke the lease after a
+   * failure, because a lease with this ID may belong to another client.
+   *
    * @param ttl the requested TTL; etcd may grant a longer one
    * @param id the lease ID. It should be positive, because old etcd versions forget a lease with a
    *     negative ID when a member restarts; see {@link LeaseId}. The client logs a warning for the
    *     first negative ID on each connection
    * @throws EtcdException with code {@code LEASE_EXIST} if the ID is already in use. If the
    *     exception's {@linkplain EtcdException#outcome() outcome} is {@code UNKNOWN}, the existing
-   *     lease may have been granted by an earlier attempt of this call whose response was lost. The
-   *     lease may also exist after a failure with code {@code NO_SPACE}. The client does not revoke
-   *     it, because it may belong to another client
+   *     lease may have been granted by an earlier attempt of this call whose response was lost
    */
   public LeaseGrant grant(Duration ttl, LeaseId id) {
     return Blocking.await(direct.grant(ttl, id));
@@ -172,18 +174,18 @@ public class LeaseClient {
    * Grants a lease and keeps it alive in the background, until you close the returned handle or the
    * lease is lost (it expires, or somebody else revokes it). Closing the handle revokes the lease.
    *
-   * <p>The client renews the lease within a third of its TTL. It renews a short lease earlier,
-   * aiming to leave 750 ms for the response before the lease becomes {@link LeaseState#AT_RISK}.
-   * All leases of a connection normally share one gRPC stream to the etcd leader. If the stream
-   * breaks, or a response takes longer than another third of the TTL, the client fails over to
-   * another endpoint. It can therefore try several endpoints before the lease expires.
+   * <p>The client normally sends a renewal after a quarter to a third of the TTL has passed, for
+   * example about every 3 s for a TTL of 10 s. All leases of a connection normally share one gRPC
+   * stream to the etcd leader. If the stream breaks, or a response takes longer than a third of the
+   * TTL, the client fails over to another endpoint. It can therefore try several endpoints before
+   * the lease expires.
    *
    * <p>If the grant takes more than half of the TTL, for example during an outage, this call also
    * waits for the first renewal, but no longer than the call's timeout.
    *
    * <p>If this call is interrupted, or fails with the {@linkplain EtcdException#outcome() outcome}
-   * {@code UNKNOWN}, etcd may have granted a lease anyway. Nobody renews that lease, so it lasts no
-   * longer than its TTL.
+   * {@code UNKNOWN}, etcd may have granted a lease anyway. Nobody renews that lease, so it expires
+   * by itself.
    *
    * @param ttl the requested TTL; etcd may grant a longer one
    */
@@ -196,10 +198,15 @@ public class LeaseClient {
    * call renews the lease immediately, and returns when etcd has confirmed that renewal. Closing
    * the handle stops the renewals, but does not revoke the lease.
    *
-   * <p>If this call fails, the client does not keep renewing the lease. To avoid losing leases when
-   * many of these calls queue up, the call may wait longer than its timeout. With the setting
-   * {@code waitForReady}, which is on by default, the timeout restarts when the first renewal is
-   * sent, and again whenever an earlier call of this method gets its response.
+   * <p>If this call fails or times out, the client does not keep renewing the lease, so the lease
+   * may expire.
+   *
+   * <p>If you call this method for many leases at once, their renewals queue up on one stream. The
+   * call does not time out while that queue is moving, so it can take longer than the call timeout.
+   * The timeout restarts when this lease's renewal is sent, and again each time etcd answers an
+   * earlier {@code keep(id)} call on this connection. If you turn off the call setting {@code
+   * waitForReady}, the renewal is sent as a separate call instead, and its timeout does not
+   * restart.
    *
    * @throws EtcdException with code {@code LEASE_NOT_FOUND} if the lease does not exist
    */

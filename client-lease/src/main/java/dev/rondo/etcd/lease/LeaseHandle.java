@@ -92,7 +92,8 @@ public interface LeaseHandle extends AutoCloseable {
    * the background. In both cases the thread's interrupt flag stays set.
    *
    * <p>A handle from {@link LeaseClient#keep(LeaseId)} does not revoke its lease, because the
-   * handle did not grant that lease.
+   * handle did not grant that lease. A {@linkplain KeptLease#share shared} lease is renewed until
+   * its last handle is closed, and is not revoked before that.
    */
   @Override
   default void close() {
