@@ -77,9 +77,9 @@ public final class ClusterHealth {
    * Returns the next watch heartbeat interval: the configured interval plus a jitter of 5 to 10 %,
    * in whole ticks. An interval below one second gets a jitter of one tick or none.
    *
-   * <p>The jitter keeps clients from sending their heartbeats at the same time. It only lengthens
-   * the interval, so that the heartbeats and the occasional other probes together stay within the
-   * configured rate.
+   * <p>The jitter keeps clients from sending their heartbeats at the same time. It never shortens
+   * the interval. That leaves room for occasional other probes, so that an idle client sends about
+   * one request per configured interval in total.
    */
   private long nextHeartbeat() {
     long interval = settings.heartbeat().toNanos();

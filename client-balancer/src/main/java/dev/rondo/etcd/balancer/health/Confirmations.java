@@ -166,9 +166,10 @@ public final class Confirmations {
   }
 
   /**
-   * Returns whether the member should be reported to operators as having no leader. That is the
-   * case if its latest such report is recent, or if it has been repeating the report for longer
-   * than an election takes. A sign of a leader cancels the report.
+   * Returns whether logs and metrics should show the member as having no leader. A single "no
+   * leader" response from the member counts for 2 s, which is enough for an election. If the member
+   * has kept sending such responses for more than 2 s, they no longer expire. In both cases, any
+   * sign that the member has a leader ends this state.
    */
   boolean staysLeaderless() {
     Long seenAt = leaderlessAt;
@@ -203,9 +204,11 @@ public final class Confirmations {
    *
    * <p>On old etcd versions, a leader that is waiting for its disk may keep confirming renewals
    * after it has been deposed. While a quorum probe is unanswered, the result is therefore capped
-   * at one election timeout after the start of that probe. This is safe because a new leader
-   * restarts each lease's TTL, no earlier than when the probe began to wait, and adds an election
-   * timeout.
+   * at one election timeout after the start of that probe.
+   *
+   * <p>For example, suppose that a probe sent at time T is still unanswered. The client assumes
+   * that a new leader, if there is one, took office at T or later. A new leader restarts each
+   * lease's TTL and adds an election timeout, so the lease lasts at least until T + 1 s + TTL.
    */
   long renewalCountsFrom(long sentAt) {
     long limit = awaitedAt + Limits.ELECTION_TIMEOUT;

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Schedules tasks in a gRPC synchronization context. The timers run on the connection's own
- * scheduler, because gRPC's timers stop when their event loop is blocked.
+ * Schedules tasks in a gRPC synchronization context. The timers use Rondo's {@link Scheduler}
+ * instead of gRPC's timers, which stop when their event loop is blocked.
  */
 public record ContextTimers(Executor context, Scheduler scheduler) {
   /** Runs {@code task} after {@code delay}. */

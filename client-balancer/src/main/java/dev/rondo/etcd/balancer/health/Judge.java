@@ -17,10 +17,10 @@ import java.util.List;
 /**
  * Decides the verdict of each connected member, and which actions the client should take next, such
  * as sending a probe, failing streams over or disconnecting. The judge is a pure function of the
- * evidence about all members and of its own previous result. {@code HealthMonitor} has it called
- * once per {@linkplain Limits#TICK tick} (50 ms) while any response is outstanding, and carries out
- * the actions. Ticks in which this process did not get to run are skipped, so a client-side pause
- * does not count against a member.
+ * evidence about all members and of its own previous result. It runs once per {@linkplain
+ * Limits#TICK tick} (50 ms) while any response is outstanding, and {@code HealthMonitor} carries
+ * out the actions. Ticks in which this process did not get to run are skipped, so a client-side
+ * pause does not count against a member.
  *
  * <p>The guiding idea is to compare the members with each other. A missing response may also be due
  * to an election, an overloaded cluster or the client's own network, so the client fails over
@@ -122,11 +122,13 @@ final class Judge {
   }
 
   /**
-   * Decides whether the member's streams and logins may fail over. Other calls fail over on the
-   * verdict alone, but streams need more evidence, because resuming them is costly:
+   * Decides whether the member's streams and logins may fail over. {@link LoginTimeouts} has the
+   * rules for logins. Other calls fail over on the verdict alone, but streams need more evidence,
+   * because resuming them is costly:
    *
    * <ul>
-   *   <li>The member must still be overdue, since a verdict can outlast the stall that caused it.
+   *   <li>The member's status probe or quorum probe must be overdue right now, since a verdict can
+   *       outlast the stall that caused it.
    *   <li>The connection's event loop must be running, or else this client may have caused the
    *       stall.
    *   <li>If all members have just stalled together, they must have had time to recover.

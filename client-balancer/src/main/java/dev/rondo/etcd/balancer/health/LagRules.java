@@ -16,9 +16,11 @@ import java.util.List;
  * linearizable read, which a member can answer only after it has caught up.
  *
  * <p>Members are compared in rounds. In a round, the client probes all voting members. The round
- * ends as soon as one member answers, and the members that have not answered by then have lost it
- * (they are "overtaken"). A member is thus measured against the other members, not against a fixed
- * timeout. If all members are slow, or the client itself is slow, no member counts as lagging.
+ * ends at the first tick (every 50 ms) at which at least one member has answered. Members that have
+ * not answered by that tick have lost the round (they are "overtaken"). Healthy members normally
+ * answer within the same tick, so none of them loses. A member is thus measured against the other
+ * members, not against a fixed timeout. If all members are slow, or the client itself is slow, no
+ * member counts as lagging.
  *
  * <p>Suppose that a linearizable read is sent to a lagging member. With the default settings:
  *
@@ -105,9 +107,12 @@ final class LagRules {
 
   /**
    * Returns whether a quorum probe has been unanswered for so long that {@link SilenceRules} should
-   * treat it like a waiting call. That is the case after {@link Limits#SILENT_QUORUM_PROBE}. If any
-   * data arrives after that point, the member is left alone until it has sent nothing for {@link
-   * Limits#STALE_AFTER}.
+   * treat it like a waiting call. That is the case after {@link Limits#SILENT_QUORUM_PROBE}.
+   *
+   * <p>If the member sends any data after that point, the probe stops counting as a waiting call,
+   * and counts again only once the member has sent nothing for {@link Limits#STALE_AFTER}. Nothing
+   * else changes in the meantime: the member can still be {@code BEHIND}, and a real call that
+   * waits there still starts the silence check.
    */
   static boolean mayBeSilent(Assessment member) {
     long heardAfter = member.life.heardAt() - member.quorum.awaitedAt();
@@ -166,9 +171,10 @@ final class LagRules {
 
   /**
    * Returns whether this member's unanswered probe should start a round. An overdue probe counts
-   * only if a call or stream is also in flight at the member. Otherwise, on a slow cluster, the
-   * probes of each round would start the next round. If a call is already overdue, the round starts
-   * without waiting for the probe to become overdue too.
+   * only if a call is also in flight at the member, or a stream is open there, as it is for a watch
+   * heartbeat. Otherwise, on a slow cluster, the probes of each round would start the next round.
+   * If a call is already overdue, the round starts without waiting for the probe to become overdue
+   * too.
    */
   private static boolean needsRound(Assessment member, boolean hasLateRequest, Round.Closed last) {
     boolean isProbedSince = member.quorum.probe().startedAt() - last.unansweredAt() >= 0;

@@ -23,8 +23,8 @@ sealed interface Liveness {
   }
 
   /**
-   * Returns the silence that counts against the member (see {@link Probed}), or 0 if the member is
-   * not being probed.
+   * Returns how long the member has shown no sign of life while the client needed a response from
+   * it, or 0 if the member is not being probed. See {@link Probed} for the details.
    */
   default long silentFor() {
     return 0;
@@ -50,11 +50,14 @@ sealed interface Liveness {
    *
    * @param waited the time since the probe was sent
    * @param allowance the extra time for large requests that were sent before the probe
-   * @param isNeeded false as long as no call has been waiting for this member, and it was probed
-   *     only for comparison with another member
-   * @param silentFor the silence that counts against the member. Unlike {@code waited}, it advances
-   *     only while {@code isNeeded} is true, and each answered health check resets it to a negative
-   *     value
+   * @param isNeeded whether the client has needed a response from this member at any time since the
+   *     probe. It starts as false if the member was probed only for comparison with another member.
+   *     Once true, it stays true, even after the waiting calls have failed over
+   * @param silentFor how long the member has shown no sign of life while {@code isNeeded} was true.
+   *     For a frozen member, this equals {@code waited}. An answered gRPC health check is a sign of
+   *     life, and sets it to minus one probe timeout, so the member gets that much extra time.
+   *     {@code silentFor} decides the early disconnect and when calls are given up, whereas {@code
+   *     waited} decides the verdict {@code SILENT} and the fallback disconnect
    * @param stalled the part of {@code waited} in which the connection's event loop was blocked or
    *     overloaded
    */
@@ -80,10 +83,12 @@ sealed interface Liveness {
     }
 
     /**
-     * Returns how long this member has been silent while other members were responding. After a
-     * stall of all members, one member responds first, and the others need time to follow. Silence
-     * from before that first response therefore counts only up to {@link Limits#PROMPT}. If no
-     * other member has responded yet, returns {@code silentFor}.
+     * Returns {@code silentFor}, but at most the time since another member first responded plus 100
+     * ms ({@link Limits#PROMPT}). After a stall of all members, one member responds first, and the
+     * others need time to follow, so most of the shared stall must not count against them.
+     *
+     * <p>If no other member has responded yet, there is no such cap. The result then only serves to
+     * schedule the health check.
      */
     long aloneFor() {
       return elsewhere.isHeard()

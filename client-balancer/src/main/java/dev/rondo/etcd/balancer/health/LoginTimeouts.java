@@ -14,18 +14,20 @@ import java.util.List;
  *
  * <p>A login costs its member a slow password hash, and can take seconds when a fleet of clients
  * starts. It therefore gets more time than other calls, and the client takes the cheapest step
- * first: a status probe, then a quorum probe, and only then a second login at another member. With
- * the default settings, a frozen member is probed after 300 ms, and the login fails over after 1.8
- * s, or after 4.3 s if the members seem busy.
+ * first: a status probe, then a quorum probe, and only then a second login at another member.
+ *
+ * <p>With the default settings, a frozen member is probed after 300 ms: the tick at 250 ms ({@link
+ * LoginLimits#FIRST_PROBE}) is the first of the two ticks that make up {@link Limits#quiet}. The
+ * login fails over after 1.8 s, or after 4.3 s if the members seem busy.
  */
 final class LoginTimeouts {
   private LoginTimeouts() {}
 
   /**
    * Returns the time until the login counts as a waiting call, so that its member is probed if it
-   * sends no data. That first happens after {@link LoginLimits#FIRST_PROBE}. Any later data from
-   * the member postpones the next probe by the time that the login had waited until then, and by at
-   * least {@link LoginLimits#PROBE_PAUSE}.
+   * sends no data. That first happens after {@link LoginLimits#FIRST_PROBE}. If the member sends
+   * data after that, the next probe is postponed. The delay equals the login's age when the data
+   * arrived, or {@link LoginLimits#PROBE_PAUSE} if that is longer.
    */
   static long untilProbe(Assessment member, WaitingRequest login) {
     long heardAfter = member.life.heardAt() - login.startedAt();
@@ -50,9 +52,10 @@ final class LoginTimeouts {
 
   /**
    * Returns whether to send a status probe to learn the Raft term, because a login is overdue
-   * behind an L7 load balancer. Such a connection gets quorum probes, so it is never silent and
-   * would get no status probe otherwise. But etcd rejects those quorum probes for lack of a token,
-   * and the rejections contain no term, so the client would not notice an election.
+   * behind an L7 load balancer. The client already sends quorum probes on such a connection, and
+   * the healthy members reject them for lack of a token. These rejections are signs of life, so
+   * {@link SilenceRules} sends no status probe. But they contain no term, so the client would not
+   * notice an election.
    */
   static boolean needsTerm(Assessment member) {
     return member.connection.isBalancer()

@@ -59,8 +59,9 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
       long busyAt) {
 
     /**
-     * Estimates the member's current response time. This is the latest measurement, unless that has
-     * expired, or the time for which a status probe has been unanswered if that is longer.
+     * Estimates the member's current response time. This is the longer of two times: the latest
+     * measurement, and how long the current status probe has been unanswered. An expired
+     * measurement counts as 0, and so does the second time if no probe is waiting.
      */
     long presentTime(long now, Ruling latest) {
       long answeredIn = now - probedAt < Limits.MAX_EVIDENCE_AGE ? responseTime : 0;

@@ -81,8 +81,9 @@ public final class MemberHealth {
   }
 
   /**
-   * Returns the verdict that routing uses. If the {@link Judge} has found no fault, the member may
-   * still be corrupt, defragmenting, or slow on either read path.
+   * Returns the verdict that routing uses. This is the {@link Judge}'s verdict if the judge has
+   * found a fault. Otherwise the result shows whether the member is corrupt, defragmenting, or slow
+   * for serializable or linearizable reads.
    *
    * <p>A corrupt member gets the verdict {@code BEHIND}, because its data differs from the other
    * members' data, and a new enum constant would break exhaustive switches in applications.
@@ -242,7 +243,9 @@ public final class MemberHealth {
 
   /**
    * Records the duration of a successful login. A slow login suggests that a fleet of clients is
-   * logging in, so all members get more time to respond for as long again as the login took.
+   * logging in, so the thresholds of all members grow for a while. For example, after a login that
+   * took 800 ms, the client assumes a round-trip time of 800 ms, which then falls to the normal
+   * value over the next 800 ms.
    */
   public void loggedIn(long took) {
     cluster.loggedIn(took);
@@ -358,8 +361,10 @@ public final class MemberHealth {
   }
 
   /**
-   * Returns the same time as {@link #currentAt}, or empty if the confirmation for that time may
-   * have contained no revision.
+   * Returns the same time as {@link #currentAt}, if the client has also learned the cluster's
+   * revision for that time. A quorum probe that etcd rejects for its credentials confirms the
+   * member, but contains no revision. After such a probe, the result is empty until a later request
+   * has confirmed the member with a revision.
    */
   public OptionalLong revisionShownAt() {
     return confirmations.settledAt(/* needsRevision= */ true);

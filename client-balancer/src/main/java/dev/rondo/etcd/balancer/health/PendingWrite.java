@@ -66,9 +66,11 @@ public final class PendingWrite {
 
   /**
    * Updates whether a login can count as lost. That requires an election since the login started
-   * ({@code hasMet}), and a member that answers status probes promptly. Quorum probes also overtake
-   * a login that is only queued for password hashing, but a member with such a queue does not
-   * answer promptly.
+   * ({@code hasMet}), and a member that answers status probes promptly.
+   *
+   * <p>The second condition tells a lost login from a login that is only queued for password
+   * hashing. In both cases, later quorum probes are answered before the login. But a member with
+   * such a queue is slow to answer status probes.
    */
   public void loginMetElection(boolean hasMet, MemberHealth member, long startedAt) {
     mayBeLost = hasMet && member.signs().peek().isPromptSince(startedAt);

@@ -23,11 +23,12 @@ import dev.rondo.etcd.balancer.limits.Limits;
  *       another call has shown a quorum there in the meantime, or no other member is connected.
  *   <li>At 350 ms, the probe has been unanswered for {@link Limits#probeWait}, and the member gets
  *       the verdict {@code NO_QUORUM}. If it is the leader, the client holds new writes back.
- *   <li>The suspicion ends when the member confirms a quorum or rejects the probe.
+ *   <li>The verdict ends when the member confirms a quorum. It also ends if the member rejects the
+ *       probe, because the member will then reject writes too instead of leaving them unanswered.
  * </ol>
  *
  * <p>A member that itself reports that it has no leader gets {@code NO_QUORUM} immediately, without
- * these steps. {@link LoginTimeouts} says when a login is overdue.
+ * these steps. {@link LoginTimeouts#doubtsQuorum} says when a login causes a quorum probe.
  *
  * <p><b>The watch heartbeat.</b> A watch on keys that do not change looks the same as a watch at a
  * member that has stopped applying changes. The member that serves the watches therefore gets a

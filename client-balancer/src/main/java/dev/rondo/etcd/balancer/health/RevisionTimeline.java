@@ -11,8 +11,8 @@ import java.util.OptionalLong;
  */
 final class RevisionTimeline {
   /**
-   * Limits the error caused by thinning. A mark is dropped only if no age is then overestimated by
-   * more than {@code 1 / PRECISION}.
+   * Limits the error caused by thinning. Dropping a mark makes some events seem older than they
+   * are, but by at most one eighth of their true age.
    */
   private static final int PRECISION = 8;
 
@@ -48,7 +48,9 @@ final class RevisionTimeline {
   }
 
   /**
-   * Returns whether the marks show that the cluster had reached {@code revision} by {@code time}.
+   * Returns whether a mark for {@code time} or earlier has at least this revision. Strictly, a mark
+   * is only an upper bound. But its revision comes from a response at about the mark's time, so the
+   * cluster had reached {@code revision} by about {@code time}.
    */
   boolean hadReached(long revision, long time) {
     int count = countWith(revision);

@@ -39,9 +39,16 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  *       health check is unanswered too. The client disconnects.
  * </ol>
  *
- * <p>The disconnect comes later than the failover because a mistake costs more. A read that fails
- * over needlessly is only repeated, whereas a disconnect can make writes fail with an unknown
- * outcome. Any data from the member, other than a health check response, resets these steps.
+ * <p>Any data from the member, other than a health check response, resets these steps.
+ *
+ * <p>The client waits longer before step 4 than before step 3, because a needless disconnect costs
+ * more than a needless failover. A read that fails over is only repeated, whereas a disconnect can
+ * make writes fail with an unknown outcome.
+ *
+ * <p>With a long round-trip time, step 4 can come first, because step 3 waits for three round trips
+ * and step 4 for only two. For example, if the frozen member is 400 ms away and another member is
+ * near, the client disconnects 800 ms after the probe, whereas {@code SILENT} would take 1.2 s. The
+ * disconnect itself then makes the streams and retryable calls fail over.
  *
  * <h2>When the disconnect comes later</h2>
  *
@@ -64,21 +71,35 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  *
  * <h2>What starts the check</h2>
  *
- * <p>The steps begin only when the member owes a response. An open watch does not count, because
- * its keys may simply not change. If the member only serves watches, the steps begin when a watch
- * heartbeat has been unanswered for 800 ms, and {@link LagRules} has usually moved the watches
- * before then. An idle connection is probed once a minute. A member that this client is
- * defragmenting is not expected to respond.
+ * <p>The steps begin only when the member owes a response. A member that this client is
+ * defragmenting is not expected to respond. If no call is waiting, a frozen member is found as
+ * follows:
+ *
+ * <ul>
+ *   <li><b>The member only serves watches.</b> An open watch is not owed a response, because its
+ *       keys may simply not change. The steps begin when a watch heartbeat has been unanswered for
+ *       800 ms, so the client disconnects 1.4 s after that heartbeat, or up to about 2.5 s after
+ *       the freeze. {@link LagRules} has usually moved the watches 200 ms after the heartbeat.
+ *   <li><b>The connection is idle.</b> It gets a status probe once a minute, which takes the place
+ *       of step 1. The other members are probed for comparison as in step 2, and the client
+ *       disconnects 550 ms after the probe, or up to about a minute after the freeze.
+ *   <li><b>The member was probed only for comparison</b> with another silent member. The client
+ *       disconnects 3 s after that probe.
+ * </ul>
  *
  * <h2>Calls that outlast the disconnect</h2>
  *
- * <p>Calls that are impossible or costly to retry keep waiting on the abandoned connection. The
- * client gives them up once the member has been silent for {@link Limits#probeTimeout} while
- * another member responds. For a write, the cluster must also have shown that it works without the
- * member, by electing a new leader or confirming a quorum. If the other members are healthy, these
- * conditions are met at the time of the disconnect. As long as the member answers health checks,
- * its silence does not count, and these calls keep waiting. ({@code CallMover} still gives up a
- * write one election timeout after a new leader has been elected.)
+ * <p>A disconnect abandons the connection, but does not always close it. The client routes no more
+ * calls to it, cancels its streams and retryable calls, and starts to reconnect. Calls that are
+ * impossible or costly to retry, such as plain writes, keep waiting. Until they have ended, the TCP
+ * connection stays open, and the client keeps sending probes and health checks on it.
+ *
+ * <p>The client gives these calls up once the member has been silent for {@link
+ * Limits#probeTimeout} while another member responds. For a write, the cluster must also have shown
+ * that it works without the member, by electing a new leader or confirming a quorum. If the other
+ * members are healthy, these conditions are met at the time of the disconnect. As long as the
+ * member answers health checks, its silence does not count, and these calls keep waiting. ({@code
+ * CallMover} still gives up a write one election timeout after a new leader has been elected.)
  */
 final class SilenceRules {
   private SilenceRules() {}
@@ -149,8 +170,12 @@ final class SilenceRules {
   }
 
   /**
-   * Advances the state of a silent member by one tick. An answered health check resets {@code
-   * silentFor} to minus one probe timeout, and a new leader cancels the extra time for uploads.
+   * Advances the state of a silent member by one tick. A new leader cancels the extra time for
+   * uploads.
+   *
+   * <p>{@code silentFor} is the time for which the member has shown no sign of life while a
+   * response was needed. An answered health check sets it to minus one probe timeout, whatever its
+   * value was, so the extra time from several answers does not accumulate.
    */
   private static Probed tickLater(Assessment member, Probed before) {
     long allowance = before.waited() == 0 ? member.life.allowance() : before.allowance();
@@ -226,9 +251,10 @@ final class SilenceRules {
 
   /**
    * Returns whether to send a gRPC health check, which tells a slow disk from a frozen process. It
-   * is due after a quarter of the time until the disconnect, so that the answer can arrive before
-   * then. With the default settings, that is 100 ms after the status probe, or 750 ms if no other
-   * member responds.
+   * is due after a quarter of the probe timeout, so that the answer can arrive before the
+   * disconnect. By default that is 125 ms, rounded down to whole ticks: 100 ms after the status
+   * probe. If no other member responds, it is due after a quarter of {@link
+   * Limits#fallbackDisconnect}, which is 750 ms.
    */
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED

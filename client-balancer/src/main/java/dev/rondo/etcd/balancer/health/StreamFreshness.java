@@ -39,8 +39,9 @@ public final class StreamFreshness {
   /**
    * Records the arrival of a message with events.
    *
-   * @param revision the revision at which etcd could first have sent these events, or 0 if that is
-   *     unknown
+   * @param revision the store revision at which etcd should have sent the message, or 0 if that is
+   *     unknown. This is normally the revision of the first event. For events that are replayed
+   *     from the history, it is the revision in the header
    */
   public synchronized void eventsReceived(long revision, long now) {
     busyUntil = OptionalLong.of(now + Limits.QUIET_STREAM);
@@ -68,9 +69,11 @@ public final class StreamFreshness {
 
   /**
    * Records that the network is busy with responses to calls. Events may be queued behind those
-   * responses, so a new confirmation that the member is up to date takes effect a little later.
-   * After a stall, events may be queued for seconds. The stream then counts as busy until the
-   * network is free again, or until a later confirmation has come through.
+   * responses, so a new confirmation that the member is up to date takes effect 500 ms later.
+   *
+   * <p>After a stall, events may be queued for seconds. The stream then does not count as quiet
+   * until the network is free again, or until the member has answered a request that started after
+   * those 500 ms.
    */
   public synchronized void networkIsBusy(OptionalLong confirmedAt, long now) {
     if (!isAfter(confirmedAt, currentAt)) {
@@ -89,7 +92,8 @@ public final class StreamFreshness {
 
   /**
    * Delays the effect of a confirmation, so that events which it may have overtaken can arrive
-   * first. Does nothing if such a delay has already begun since {@code currentAt} last advanced.
+   * first. The next delay can begin only after the field {@code currentAt} has advanced. Otherwise
+   * a network that stays busy would renew the delay forever.
    */
   private void beginWait(long until) {
     if (waitUntil.isEmpty()) {

@@ -74,10 +74,13 @@ public final class StreamProgress {
   }
 
   /**
-   * Returns how long the stream counts as having been stuck, or -1 if it has reached its target.
-   * This is the time since the lagging stream last advanced. A stream that keeps advancing gets
-   * {@link Limits#STALE_AFTER} to catch up before it counts as stuck, because this client may be
-   * the bottleneck.
+   * Returns how long the stream counts as having been stuck, or -1 if it is not lagging. A stream
+   * lags until it reaches its target, which is the highest revision that the client had seen when
+   * the lag began.
+   *
+   * <p>The result is the longer of two times: the time since the stream last advanced, and the
+   * duration of the lag minus {@link Limits#STALE_AFTER}. A stream that keeps advancing thus gets 2
+   * s to catch up, because this client may be the bottleneck.
    */
   public long stuckFor() {
     return behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE_AFTER);

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock that ticks at a fixed interval while a response is outstanding, and is suspended
+ * A clock that ticks, normally every 50 ms, while a response is outstanding, and is suspended
  * otherwise. Waiting times are measured by counting its ticks. A tick that fires more than one
  * interval late is not counted, because this process evidently got no CPU time, so a missing
  * response proves nothing about the server.
@@ -35,7 +35,10 @@ public final class TickClock {
       return 0;
     }
 
-    /** Returns the interval until the next tick. */
+    /**
+     * Returns the length of the next tick. {@code LatencyMonitor} uses shorter ticks on its own
+     * clock, because a read can be overdue after only 10 ms.
+     */
     default long tickLength() {
       return TICK;
     }

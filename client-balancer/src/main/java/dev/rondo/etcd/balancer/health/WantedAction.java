@@ -33,7 +33,10 @@ public enum WantedAction {
   EVICT_STREAMS,
   /** Retry waiting logins on another member, at the cost of another password hash. */
   MOVE_LOGINS,
-  /** Abandon the connection, and cancel its streams and all of its attempts that can be retried. */
+  /**
+   * Abandon the connection: route no more calls to it, and cancel its streams and all of its
+   * attempts that can be retried. The connection is closed once no other call is waiting on it.
+   */
   DISCONNECT,
   /**
    * After the disconnect, also give up the calls that are costly or impossible to retry, except for

@@ -39,15 +39,20 @@ import static java.lang.Math.min;
  *       and in contact with a quorum. The <em>watch heartbeat</em> is a periodic quorum probe to
  *       the member that serves the client's watches.
  *   <li>A <em>hedged read</em> is an extra copy of an overdue read. The first response wins.
+ *   <li>To <em>disconnect</em> is to abandon a connection: the client routes no more calls to it,
+ *       cancels its streams and retryable calls, and starts to reconnect. The TCP connection stays
+ *       open while calls that are impossible or costly to retry, such as plain writes, still wait
+ *       on it.
  * </ul>
  *
  * @param settings the liveness settings that the application has configured
- * @param roundTrip the round-trip time to assume for this member, which is normally its shortest
- *     response time so far. If at least two members are connected, it is raised to the current
- *     response time of the fastest member, and to the duration of the latest login minus the time
- *     since that login completed
+ * @param roundTrip the round-trip time to assume for this member. With only one member connected,
+ *     this is its shortest response time so far. With more, it is the longest of three times: that
+ *     shortest response time, the current response time of the fastest member, and the time for
+ *     which the members may still be busy hashing passwords after a slow login
  * @param quorumTime how long the fastest member currently takes to answer a quorum probe
- * @param readTime the average duration of recent calls that are safe to retry
+ * @param readTime the average duration of recent calls that are safe to retry, which are reads and
+ *     retryable writes
  * @param writeTime the average duration of recent writes
  */
 public record Limits(
@@ -65,9 +70,11 @@ public record Limits(
   public static final long MAX_ESTIMATE = millis(1_000);
 
   /**
-   * The time within which a healthy, nearby member answers a probe. It is the minimum of {@link
-   * #probeWait} and {@link #lateAtBalancer}, and the first step of some backoffs. A response that
-   * has been arriving for this long counts as large, because it can make a probe overdue.
+   * The time within which a healthy, nearby member answers a probe. Neither {@link #probeWait} nor
+   * {@link #lateAtBalancer} is ever shorter, and some backoffs start with this time.
+   *
+   * <p>A response that has been arriving for this long counts as large. The answer to a probe can
+   * be queued behind such a response, and would then be overdue although the member is healthy.
    */
   public static final long PROMPT = millis(100);
 
@@ -79,16 +86,17 @@ public record Limits(
   public static final long BUSY_RESPONSE_TIME = millis(200);
 
   /**
-   * The longest time for which streams are kept from failing over after all members have stalled
-   * together and the first one has recovered. The other members need a chance to recover too, and a
-   * busy member takes about this long to respond.
+   * The longest grace period for streams after a stall of all members. When the first member has
+   * recovered, the others need a chance to recover too, so streams do not fail over during this
+   * period. A busy member takes about this long to respond.
    */
   public static final long MAX_CATCH_UP_GRACE = millis(200);
 
   /**
    * The interval at which the other members are probed again while one member's status probe may be
-   * queued behind this client's own requests. Their responses reveal a new leader, which cancels
-   * the extra time for uploads. The interval gives a busy member time to respond, and must be a
+   * queued behind this client's own requests. If a new leader has been elected, their responses
+   * reveal it, and the silent member loses the extra time that it got for receiving {@linkplain
+   * UploadLimits large requests}. The interval gives a busy member time to respond, and must be a
    * multiple of {@link #TICK}.
    */
   public static final long COMPARISON_INTERVAL = millis(200);
@@ -101,20 +109,22 @@ public record Limits(
   public static final long SATURATING_TRANSFER_TIME = millis(200);
 
   /**
-   * The minimum of {@link #stuckMessage}: how long a partly received message must go without new
-   * data before it counts as stuck. A busy member explains any shorter gap.
+   * The lower bound of {@link #stuckMessage}: how long a partly received message must go without
+   * new data before it counts as stuck. A busy member explains any shorter gap.
    */
   private static final long MIN_MESSAGE_GAP = millis(200);
 
   /**
-   * The upper bound for {@link #lateProbe} and {@link #lateRead}, which only a long round-trip time
-   * can exceed. However slow reads have been, a read that has waited this long is worth a probe.
+   * The most to which slow reads or slow quorum probes can raise {@link #lateProbe} and {@link
+   * #lateRead}. However slow reads have been, a read that has waited this long is worth a probe. A
+   * long round-trip time can still raise both thresholds further.
    */
   private static final long MAX_OVERDUE_READ_TIME = millis(500);
 
   /**
-   * The minimum of {@link #lateCall}. The calls that it applies to fail over from a lagging member
-   * only after {@link #stuckCall}, which is at least 1 s, so an earlier probe would not help them.
+   * The lower bound of {@link #lateCall}, the threshold for retryable calls other than linearizable
+   * reads. These calls fail over from a lagging member only after {@link #stuckCall}, which is at
+   * least 1 s, so an earlier probe would not help them.
    */
   private static final long MIN_OVERDUE_CALL_TIME = millis(500);
 
@@ -133,17 +143,19 @@ public record Limits(
   public static final long CONNECT_HANG_TIME = millis(500);
 
   /**
-   * etcd's default election timeout. It is the minimum of {@link #stuckCall}, and the time that a
-   * new leader gets to commit a pending write before the client gives that write up. It is also the
-   * minimum time by which a new leader extends every lease.
+   * etcd's default election timeout. {@link #stuckCall} is never shorter. A new leader gets this
+   * long to commit a pending write before the client gives that write up. A new leader also extends
+   * every lease by at least this time.
    */
   public static final long ELECTION_TIMEOUT = millis(1_000);
 
   /**
    * How long a watch heartbeat may be unanswered before the member gets the verdict {@code STALE}
    * and its watches are marked as stale. An etcd election is usually shorter, so it does not make
-   * watches stale. This is also the longest time for which ticks are suspended while a stream is
-   * open.
+   * watches stale.
+   *
+   * <p>The client suspends its {@linkplain #TICK ticks} while no response is outstanding. If a
+   * stream is open, it does so for at most this long at a time.
    */
   public static final long STALE_AFTER = millis(2_000);
 
@@ -168,15 +180,16 @@ public record Limits(
   public static final long BACKLOG_PAUSE = millis(500);
 
   /**
-   * The gap between two confirmations that a member is up to date above which the client assumes
-   * that the member or the network has stalled. Watch events from that period may still be on their
-   * way. The default watch heartbeat, at about 1 s, never leaves such a gap.
+   * The longest normal gap between two confirmations that a member is up to date. After a longer
+   * gap, the client assumes that the member or the network has stalled. Watch events from that
+   * period may still be on their way. The default watch heartbeat, at about 1 s, never leaves such
+   * a gap.
    */
   public static final long STALL = millis(1_500);
 
   /**
-   * The minimum of {@link #fallbackDisconnect}: how long a status probe may be unanswered if there
-   * is no clear evidence that the member is frozen. It is long because, while no other member
+   * The lower bound of {@link #fallbackDisconnect}: how long a status probe may be unanswered if
+   * there is no clear evidence that the member is frozen. It is long because, while no other member
    * responds, the client's own machine may be partitioned or overloaded. Some probes also use it as
    * their timeout.
    */
@@ -190,24 +203,28 @@ public record Limits(
   public static final long MAX_EVIDENCE_AGE = millis(3_000);
 
   /**
-   * How long after another member has confirmed a quorum the client keeps waiting for the writes
-   * that it has sent to a silent member. If the silent member is a leader that is resuming after a
-   * process pause, its followers may answer up to this much earlier than the leader itself.
+   * The extra time that writes to a silent member get before the client gives them up. It starts
+   * when another member confirms a quorum. If the silent member is a leader that is resuming after
+   * a process pause, its followers may answer up to this much earlier than the leader itself.
    */
   public static final long HEAD_START = millis(250);
 
   /**
    * How long a quorum probe must be unanswered before the client also checks whether the member is
-   * silent, even though no call is waiting there. That check can end in a disconnect, and an
-   * earlier disconnect would close streams that could have stayed on the member.
+   * silent, even though no call is waiting there. That check can end in a disconnect, which closes
+   * the member's streams. With a shorter time, a brief stall would be enough to close them.
    */
   public static final long SILENT_QUORUM_PROBE = millis(800);
 
   /**
-   * The interval, or the longest backoff, for actions that are repeated while a problem lasts:
-   * resending a failed watch heartbeat, probing a lagging member, advising a stream to fail over,
-   * and, behind an L7 load balancer, requesting a watch's progress or the status for an overdue
-   * login.
+   * The longest wait before the client repeats an action while a problem lasts.
+   *
+   * <ul>
+   *   <li>At exactly this interval, it repeats the advice to a stream to fail over. Behind an L7
+   *       load balancer, it also sends status probes at this interval while a login is overdue.
+   *   <li>At this interval or sooner, it resends a failed watch heartbeat, probes a lagging member,
+   *       and, behind an L7 load balancer, sends a progress request on a lagging watch stream.
+   * </ul>
    */
   public static final long REPEAT = millis(1_000);
 
@@ -269,10 +286,13 @@ public record Limits(
   }
 
   /**
-   * Returns the configured probe timeout, 500 ms by default, which does not grow with any
-   * measurement. It is the minimum of {@link #disconnect}, and the time for which a member must be
-   * silent, while others respond, before the client gives up the calls that cannot be retried. Each
-   * answered gRPC health check restarts that time and adds one more probe timeout.
+   * Returns the configured probe timeout, 500 ms by default (see {@link LivenessSettings#DEFAULT}
+   * for the reasons). It does not grow with any measurement, and has two uses. First, {@link
+   * #disconnect} is never shorter. Second, the client gives up the calls that cannot be retried
+   * once their member has been silent for this long while other members respond.
+   *
+   * <p>A member that answers a gRPC health check gets about two probe timeouts, counted from that
+   * answer. This extra time does not accumulate: only the latest answer counts.
    */
   public long probeTimeout() {
     return wholeTicks(settings.probeTimeout().toNanos());
@@ -282,6 +302,10 @@ public record Limits(
    * Returns how long a status probe may be unanswered before the client disconnects, if other
    * members respond and this member answers no gRPC health check. This is {@link #probeTimeout}, or
    * two round trips if that is longer: normally 500 ms, at most 2 s.
+   *
+   * <p>With the default settings and a round-trip time above about 170 ms, this is shorter than
+   * {@link #probeWait}. The client can then disconnect before the member gets the verdict {@code
+   * SILENT}.
    */
   public long disconnect() {
     return atLeast(probeTimeout(), 2);
@@ -290,8 +314,8 @@ public record Limits(
   /**
    * Returns how long a status probe may be unanswered before the client disconnects in any case,
    * even if no other member responds or the member still answers gRPC health checks. It is 3 s, or
-   * the configured probe timeout if that is longer. Only the extra time for large requests that
-   * were sent before the probe is added to it.
+   * the configured probe timeout if that is longer. If {@linkplain UploadLimits large requests}
+   * were sent ahead of the probe, the caller adds their allowance. Nothing else extends this time.
    */
   public long fallbackDisconnect() {
     return max(probeTimeout(), FALLBACK_TIMEOUT);
@@ -299,8 +323,8 @@ public record Limits(
 
   /**
    * Returns how long a quorum probe may be unanswered before it is overdue, which makes the client
-   * compare the member with the others. It is twice the time that the fastest member needs, but at
-   * least the quiet threshold and two round trips: normally 100 ms, at most 2 s.
+   * compare the member with the others. It is twice the time that the fastest member needs, up to
+   * 500 ms, but at least the quiet threshold and two round trips: normally 100 ms, at most 2 s.
    */
   public long lateProbe() {
     return atLeast(
@@ -309,8 +333,9 @@ public record Limits(
 
   /**
    * Returns how long a linearizable read may be unanswered before the client sends its member a
-   * quorum probe. This is {@link #lateProbe}, raised to twice the average read duration (up to 500
-   * ms) because all of the application's reads may be large: normally 100 ms, at most 2 s.
+   * quorum probe. It is normally 100 ms, and at most 2 s. All of the application's reads may be
+   * large, so the result is twice the average read duration, but not more than 500 ms. If {@link
+   * #lateProbe} is longer, that threshold applies instead.
    */
   public long lateRead() {
     return max(lateProbe(), min(wholeTicks(2 * readTime), MAX_OVERDUE_READ_TIME));
@@ -338,8 +363,10 @@ public record Limits(
   /**
    * Returns how long a write may be unanswered, with no other proof of a quorum from its member,
    * before the client sends that member a quorum probe. It is at least 2.5 times the average write
-   * duration, and at least three round trips because a write passes through three queues: normally
-   * 250 ms, at most 3 s.
+   * duration, and at least three round trips: normally 250 ms, at most 3 s.
+   *
+   * <p>On a busy cluster, {@code roundTrip} mostly measures the wait in a member's queue. A write
+   * has that wait three times: at the leader, at a follower, and at the leader again.
    */
   public long overdueWrite() {
     return atLeast(farAboveAverage(writeTime) / 4, 3);
@@ -362,7 +389,7 @@ public record Limits(
   /**
    * Returns how long a write may be unanswered before the client uses quorum probes to find out
    * whether the write was lost on its way to the leader. At level 0 it is at least 2.5 times {@code
-   * readTime}: normally 250 ms, at most 2.5 s.
+   * readTime}, which despite its name also covers retryable writes: normally 250 ms, at most 2.5 s.
    *
    * @param level the backoff level. Each level quadruples the time, up to a factor of 64, because
    *     the cluster may only be slow
@@ -374,17 +401,20 @@ public record Limits(
   /**
    * Returns how long a small request, such as a probe, may be unanswered behind an L7 load balancer
    * before the client suspects that it was routed to a faulty member. It is at least twice the
-   * duration of a quorum probe or a round trip: normally 100 ms, at most 2 s.
+   * duration of a quorum probe, and at least two round trips: normally 100 ms, at most 2 s.
    */
   public long lateAtBalancer() {
     return atLeast(max(PROMPT, 2 * quorumTime), 2);
   }
 
   /**
-   * Returns how long a single-key read may be unanswered behind an L7 load balancer before the
-   * client sends a hedged read. Other calls are sent again after twice this time, and only if
-   * probes have shown that a member is faulty. This is {@link #lateAtBalancer} plus the average
-   * call duration: normally 100 ms, at most 3 s.
+   * Returns the base time after which a call is sent again behind an L7 load balancer. It is {@link
+   * #lateAtBalancer} plus the average call duration: normally 100 ms, at most 3 s.
+   *
+   * <p>A single-key read is hedged after this time. Any other call is sent again after twice this
+   * time, and only if probes have shown that a member is faulty.
+   *
+   * @param isWrite whether to use {@code writeTime} instead of {@code readTime} as the average
    */
   public long repeatAtBalancer(boolean isWrite) {
     return lateAtBalancer() + wholeTicks(isWrite ? writeTime : readTime);
@@ -401,9 +431,10 @@ public record Limits(
   }
 
   /**
-   * Returns how long a partly received message may go without new data before it counts as stuck,
-   * and so stops excusing other overdue responses. It is 200 ms plus twice {@code arrivedFor}, and
-   * at most 1 s.
+   * Returns how long a partly received message may go without new data before it counts as stuck.
+   * It is 200 ms plus twice {@code arrivedFor}, and at most 1 s. While a large message is arriving,
+   * the client assumes that overdue responses are queued behind it. Once the message is stuck,
+   * those responses count against the member again.
    *
    * @param arrivedFor how long the message had been arriving before the data stopped
    */
@@ -493,8 +524,8 @@ public record Limits(
     public static final long MEMORY = millis(1_000);
 
     /**
-     * The minimum of {@link #lateUpload}. A busy member explains any shorter wait, so it is no sign
-     * of a saturated link.
+     * The lower bound of {@link #lateUpload}. A busy member explains any shorter wait, so it is no
+     * sign of a saturated link.
      */
     private static final long MIN_OVERDUE_TIME = millis(200);
 
@@ -540,9 +571,13 @@ public record Limits(
     public static final long BUSY_SILENCE = millis(4_000);
 
     /**
-     * How long a login may be unanswered before it counts as overdue. Until then the ticks keep
-     * running for it. After that, behind an L7 load balancer, the client sends status probes to
-     * detect an election. One password hash takes much less time.
+     * How long a login may be unanswered before it counts as overdue. One password hash takes much
+     * less time. Behind an L7 load balancer, an overdue login makes the client send status probes
+     * to detect an election.
+     *
+     * <p>A younger login keeps the {@linkplain #TICK ticks} running, like any other call. An
+     * overdue login may wait for seconds, so the ticks may be suspended until its next probe is
+     * due.
      */
     public static final long OVERDUE_TIME = millis(500);
 
@@ -610,8 +645,10 @@ public record Limits(
     /**
      * The budget for hedged reads. Its clock counts completed reads, so one read in 25 may be
      * hedged, in bursts of up to 20. This adds little load to a cluster that is slow as a whole.
-     * The probes of a latency comparison that turns out to be a false alarm are charged to this
-     * budget too.
+     *
+     * <p>The probes of a {@linkplain SlowLimits latency comparison} are charged to this budget too
+     * if they were a false alarm. That is the case if slow reads started the comparison and it
+     * found no slow member, or if the slow member recovered within {@link SlowLimits#RECHECK}.
      */
     public static final Budget.Terms HEDGES = new Budget.Terms(20, 25);
 
@@ -644,8 +681,10 @@ public record Limits(
     /**
      * The number of failed requests in a row that chance can explain. With three members, four
      * requests all reach the same faulty member only once in 81 times. Beyond this number, calls
-     * are repeated with a backoff. A probe is given up after this many rejections, and is sent at
-     * most twice this many times.
+     * are repeated with a backoff.
+     *
+     * <p>A probe is repeated if it is rejected or unanswered. The client stops after four
+     * rejections, or after eight requests in total.
      */
     public static final int UNLUCKY_REQUESTS = 4;
 
@@ -704,9 +743,10 @@ public record Limits(
     public static final long MAX_TIMEOUT = millis(8_000);
 
     /**
-     * The number of rounds in a token check. etcd never answers requests whose token dates from
-     * before a restore. In each round, the client sends one request with the token and one without.
-     * It discards the token if, in all rounds, only the request without the token is answered.
+     * The number of rounds in a token check. If an authentication token was issued before etcd was
+     * restored from a backup, etcd never answers requests that carry it. In each round, the client
+     * sends one request with the token and one without. It discards the token if, in all rounds,
+     * only the request without the token is answered.
      */
     public static final int TOKEN_ROUNDS = 3;
 
@@ -762,8 +802,9 @@ public record Limits(
     public static final int USUAL_VOTERS = 3;
 
     /**
-     * The number of tries at the start of a search that follow each other without a backoff. The
-     * client wants to reach the other members before the next fault, which may come soon.
+     * The number of tries at the start of a search that follow each other quickly, without an
+     * exponential backoff. The client wants to reach the other members before the next fault, which
+     * may come soon.
      */
     public static final int QUICK_TRIES = 5;
 
@@ -780,8 +821,8 @@ public record Limits(
     public static final int MAX_TRIES = 9;
 
     /**
-     * The minimum time for which a quick try may be in progress before the next try starts in
-     * parallel. A try that takes longer may have reached a frozen member.
+     * While a quick try is still in progress, the client waits at least this long before it starts
+     * the next try in parallel. A try that takes longer may have reached a frozen member.
      */
     public static final long QUICK_PAUSE = millis(250);
 
@@ -792,9 +833,9 @@ public record Limits(
     public static final long FIRST_BACKOFF = millis(1_000);
 
     /**
-     * The longest backoff while the client is connected neither to a healthy voting member nor to a
-     * majority. It is short because the load balancer may soon take the faulty member out of its
-     * rotation.
+     * The longest backoff while the search is urgent. It is urgent if none of the connected voting
+     * members is healthy, and the client has not reached a majority of the voting members either.
+     * It is short because the load balancer may soon take the faulty member out of its rotation.
      */
     public static final long MAX_URGENT_BACKOFF = millis(4_000);
 
@@ -827,10 +868,15 @@ public record Limits(
     public static final int READS_IN_A_ROW = 4;
 
     /**
-     * The number of reads below which frequent latency probes are not worth their cost. A slow
-     * member is checked again ahead of schedule only after this many new reads. Until the client
-     * has made this many reads, it also postpones comparisons on a busy cluster (see {@link
-     * #QUEUED}).
+     * The number of reads that make frequent latency probes worth their cost. Reads at all members
+     * count together, in two rules:
+     *
+     * <ul>
+     *   <li>A slow member is checked again ahead of schedule only if there have been this many
+     *       reads since the latest comparison.
+     *   <li>Until the client has made this many reads since it started, it postpones comparisons on
+     *       a busy cluster (see {@link #QUEUED}).
+     * </ul>
      */
     public static final int FEW_READS = 20;
 
@@ -879,20 +925,21 @@ public record Limits(
     public static final long QUEUED = millis(50);
 
     /**
-     * The delay that any busy machine occasionally adds to a request. A read is never overdue, and
-     * a probe never counts as stalled, because of a shorter delay.
+     * The delay that any busy machine occasionally adds to a request. A shorter delay neither makes
+     * a read overdue nor makes a probe count as stalled.
      */
     private static final long NOISE = millis(10);
 
     /**
-     * The minimum of {@link #distantMargin}. The extra network hop from a follower to a leader in
-     * the same zone takes less, and must not make the follower count as slow.
+     * The lower bound of {@link #distantMargin}. The extra network hop from a follower to a leader
+     * in the same zone takes less, and must not make the follower count as slow.
      */
     private static final long HOP = millis(1);
 
     /**
-     * The value of {@link #lateAfter} while there are too few measurements, and its upper bound
-     * unless all of the latest reads were slow. It is far above the latency of a normal read.
+     * A time far above the latency of a normal read. {@link #lateAfter} returns it until a member
+     * has completed four reads. After that, {@code lateAfter} returns a longer time only if each of
+     * the last four reads took more than half of this time.
      */
     private static final long FALLBACK_OVERDUE_TIME = millis(500);
 
@@ -913,8 +960,9 @@ public record Limits(
      * a latency comparison. This is twice the 99th percentile of the member's recent reads, at
      * least 10 ms and at most 16 s.
      *
-     * <p>Reads that have waited for an election inflate the percentile. The result is therefore
-     * capped at twice the fastest of the last four reads, or at 500 ms if that is more.
+     * <p>Reads that have waited for an election inflate the percentile. The result therefore
+     * exceeds 500 ms only if the last four reads were all slow, and is then at most twice as long
+     * as the fastest of these four.
      */
     public static long lateAfter(RecentCalls reads) {
       long most =
@@ -928,7 +976,8 @@ public record Limits(
 
     /**
      * Returns by how much a request must exceed {@code longest} to count as stalled. The margin is
-     * {@code longest} itself plus 10 ms, and at most 1.01 s.
+     * {@code longest} plus 10 ms, and at most 1.01 s. For example, if {@code longest} is 5 ms, the
+     * margin is 15 ms, so a request that takes more than 20 ms has stalled.
      *
      * @param longest the longest response time of the steadiest member, which is the member with
      *     the lowest such maximum

@@ -19,9 +19,13 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
   private static final Duration USUAL_HEARTBEAT = Duration.ofSeconds(1);
 
   /**
-   * The default settings. A probe timeout of 500 ms is enough even if the disk is slow: a member
-   * answers gRPC health checks from memory, so it misses the timeout only if it gets no CPU time
-   * for that whole period.
+   * The default settings. The probe timeout of 500 ms is several times what a healthy member on a
+   * busy machine needs for a status probe. It is enough even if the disk is slow, because a member
+   * answers gRPC health checks from memory, and an answered health check postpones the disconnect.
+   *
+   * <p>A longer timeout would tolerate more packet loss. But writes that were already sent to a
+   * frozen member would block their callers for that much longer, and the client would start to
+   * reconnect later.
    */
   public static final LivenessSettings DEFAULT =
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));
