@@ -53,17 +53,17 @@ class EndpointTest extends ParserContract {
   @CsvSource(
       delimiter = '|',
       value = {
-        "10.0.0.1:2379|schemes http, https, unix, unixs, was \"10.0.0.1:2379\"",
-        "localhost|schemes http, https, unix, unixs, was \"localhost\"",
-        "ftp://10.0.0.1:2379|schemes http, https, unix, unixs, was \"ftp://10.0.0.1:2379\"",
+        "10.0.0.1:2379|schemes http, https, unix, unixs, but was \"10.0.0.1:2379\"",
+        "localhost|schemes http, https, unix, unixs, but was \"localhost\"",
+        "ftp://10.0.0.1:2379|schemes http, https, unix, unixs, but was \"ftp://10.0.0.1:2379\"",
         "http://user:secret@10.0.0.1:2379|without user info",
-        "http://10.0.0.1:2379/v3|without a path, query or fragment, was \"http://10.0.0.1:2379/v3\"",
+        "http://10.0.0.1:2379/v3|without a path, query or fragment, but was \"http://10.0.0.1:2379/v3\"",
         "http://10.0.0.1:2379?a=b|without a path, query or fragment",
         "http://10.0.0.1:0|port between 1 and 65535",
         "http://10.0.0.1:70000|port between 1 and 65535",
         "http://10.0.0.1:etcd|port between 1 and 65535",
         "http://a:1,http://b:2|one URL with one scheme",
-        "http://::1:2379|IPv6 address in brackets, such as http://[::1]:2379, was \"http://::1:2379\"",
+        "http://::1:2379|IPv6 address in brackets, such as http://[::1]:2379, but was \"http://::1:2379\"",
         "https://2001:DB8::1/|IPv6 address in brackets",
         "http://2001:db8:0:0:0:0:0:1:2379|IPv6 address in brackets",
         "http://fe80::1%eth0:2379|IPv6 address in brackets",
@@ -77,8 +77,8 @@ class EndpointTest extends ParserContract {
         "http://[fe80::1%1%25eth0]:2379|at most one zone",
         "http://|must be a URL",
         "http://10.0.0.1 :2379|must be a URL",
-        "unix://|name a socket file",
-        "unix:///run/|name a socket file as in unix:///run/etcd.sock, was \"unix:///run/\""
+        "unix://|a URL with a socket file",
+        "unix:///run/|a URL with a socket file, such as unix:///run/etcd.sock, but was \"unix:///run/\""
       })
   void rejectsAnInvalidUrl(String url, String said) {
     assertThatThrownBy(() -> Endpoint.parse(url))

@@ -310,7 +310,10 @@ class FollowMembersTest {
               .build()) {
         await().until(() -> !failures().isEmpty());
 
-        assertThat(failures()).singleElement().asString().contains("no member that was started");
+        assertThat(failures())
+            .singleElement()
+            .asString()
+            .contains("no started voting member has a URL");
         assertThat(endpoints(connection)).containsExactly("http://seed.etcd.test:" + seed.port());
       }
     }

@@ -311,6 +311,6 @@ class HandshakeTest {
     assertThatThrownBy(() -> NettySslContext.of(withoutAlpn))
         .hasMessageStartingWith("the SslContext must offer HTTP/2 (h2) with ALPN, but offers []");
     assertThatThrownBy(Tls.builder().nettyContext(usable).trust(CERTIFICATES.ca())::build)
-        .hasMessageStartingWith("nettyContext has trust and identity of its own");
+        .hasMessageStartingWith("nettyContext cannot be combined with sslContext, trust");
   }
 }

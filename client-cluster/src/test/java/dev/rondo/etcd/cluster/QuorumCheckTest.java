@@ -105,7 +105,7 @@ class QuorumCheckTest {
   void aTimeoutOfZeroIsRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> client.checkQuorum(Duration.ZERO))
-        .withMessageContainingAll("timeout must be", "was PT0S");
+        .withMessageContainingAll("timeout must be", "but was 0 s");
   }
 
   private void denyReads(String text) {

@@ -127,7 +127,7 @@ final class Contender<H extends HeldLock> {
 
   private String awaitedKey() {
     if (awaited.isEmpty() || !timer.timeoutCoversWait()) {
-      return "no response from the cluster. Give it a longer timeout";
+      return "no response from the cluster. Try again, or use a longer timeout";
     }
     String line = awaited.iterator().next().utf8().replaceAll("\\R|\\p{Cc}", "?");
     return "others hold it; waited for "

@@ -60,7 +60,7 @@ final class KeyBindings implements KeyBinding.Owner {
 
   CompletableFuture<Void> bind(Bytes key, Bytes value, ObservedCall call, Executor completion) {
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("key must not be empty");
+      throw new IllegalArgumentException("a key must not be empty");
     }
     OperationFuture<Void> caller =
         new OperationFuture<>(

@@ -281,7 +281,7 @@ class SelfHealingLeaseTest {
     assertThat(lease.keys()).isEmpty();
     assertThatThrownBy(() -> lease.bind(Bytes.EMPTY, VALUE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("key must not be empty");
+        .hasMessage("a key must not be empty");
   }
 
   @Test

@@ -79,7 +79,8 @@ class SharedLeaseTest {
     assertThat(given.revoked).isEmpty();
     assertThat(other.isAlive()).isFalse();
     assertThat(given.server.open()).isEmpty();
-    assertThatThrownBy(lease::share).hasMessageEndingWith("it is CLOSED");
+    assertThatThrownBy(lease::share)
+        .hasMessageEndingWith("it is CLOSED; get a new lease with keep(ttl)");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.discovery;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.internal.units.SizeText;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -82,8 +83,8 @@ final class MemberLookup {
    */
   static String reason(@Nullable Throwable failure) {
     if (failure instanceof EtcdException known && known.code() == Code.RESPONSE_TOO_LARGE) {
-      return "the member list is larger than %d KiB, which indicates a broken server or proxy"
-          .formatted(ProbeLimits.MAX_RESPONSE_BYTES / 1_024);
+      return "the member list is larger than %s, which indicates a broken server or proxy"
+          .formatted(SizeText.of(ProbeLimits.MAX_RESPONSE_BYTES));
     }
     return String.valueOf(failure == null ? null : failure.getMessage());
   }

@@ -92,7 +92,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
       throw new IllegalArgumentException(
           "endpoint must be a URL with one of the schemes "
               + ALLOWED
-              + ", was "
+              + ", but was "
               + UrlText.quoted(url));
     }
 
@@ -128,7 +128,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
     String path = rest.startsWith("//") ? rest.substring(2) : rest;
     if (path.isEmpty() || path.endsWith("/")) {
       throw new IllegalArgumentException(
-          "endpoint must name a socket file as in unix:///run/etcd.sock, was "
+          "endpoint must be a URL with a socket file, such as unix:///run/etcd.sock, but was "
               + UrlText.quoted(url));
     }
     return new Endpoint(scheme, path, 0);
@@ -204,7 +204,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
 
   private static IllegalArgumentException refused(String allowed, String url) {
     return new IllegalArgumentException(
-        "endpoint must be " + allowed + ", was " + UrlText.quoted(url));
+        "endpoint must be " + allowed + ", but was " + UrlText.quoted(url));
   }
 
   /** Returns whether this endpoint uses TLS. */

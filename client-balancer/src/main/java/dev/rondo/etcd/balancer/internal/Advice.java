@@ -51,7 +51,7 @@ public final class Advice {
         case NONE -> reason;
         case PLAIN_WRITE ->
             code.category() == Code.Category.RETRY_LATER && code != Code.NOT_ETCD
-                ? read + ", or use exactlyOnce() so that the client can retry safely"
+                ? read + ". With exactlyOnce(), the client retries future writes safely"
                 : read;
         case EXACTLY_ONCE_WRITE -> read;
         case OTHER_CHANGE -> reason + CHANGE + ": check whether it took effect before you retry";

@@ -63,7 +63,10 @@ class OversizedProbeResponseTest {
 
   /** An empty member takes two bytes in the response, and about a hundred on the heap. */
   @ParameterizedTest(name = "{0} bytes")
-  @CsvSource({"10000000, larger than 128 KiB", ProbeLimits.MAX_RESPONSE_BYTES + ", no member"})
+  @CsvSource({
+    "10000000, larger than 128 KiB",
+    ProbeLimits.MAX_RESPONSE_BYTES + ", no started voting member"
+  })
   @Measured
   void aHugeMemberListDoesNotFillASmallHeap(int bytes, String reason)
       throws IOException, InterruptedException {

@@ -144,7 +144,7 @@ public final class WatchOptions {
    */
   public WatchOptions bufferEvents(int events) {
     if (events < 1) {
-      throw new IllegalArgumentException("bufferEvents must be at least 1, was " + events);
+      throw new IllegalArgumentException("bufferEvents must be at least 1, but was " + events);
     }
     this.bufferEvents = events;
     return this;
@@ -160,7 +160,7 @@ public final class WatchOptions {
    */
   public WatchOptions bufferBytes(long bytes) {
     if (bytes < 1) {
-      throw new IllegalArgumentException("bufferBytes must be at least 1, was " + bytes);
+      throw new IllegalArgumentException("bufferBytes must be at least 1, but was " + bytes);
     }
     this.bufferBytes = bytes;
     return this;

@@ -35,8 +35,8 @@ public record Guards(List<Compare> compares, AtomicBoolean hasFailed) {
         Code.GUARD_FAILED,
         WriteOutcome.NOT_APPLIED,
         operation,
-        "a guard of the client does not hold, so the write was not applied: a condition of"
-            + " guardedBy(...) is false, or the lock or leadership has been lost",
+        "a guard of the client does not hold: a condition of guardedBy(...) is false, or the lock"
+            + " or leadership has been lost",
         null);
   }
 }

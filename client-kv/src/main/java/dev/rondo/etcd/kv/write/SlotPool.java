@@ -237,7 +237,8 @@ final class SlotPool implements BeforeClose {
   void warnOfPlainDeletes() {
     if (!hasWarned.getAndSet(true)) {
       log.warn(
-          "etcd has no space left for slots, so deletes are sent without exactlyOnce and may end with an unknown outcome");
+          "etcd has no space left for slots, so deletes are sent without exactlyOnce and may end"
+              + " with an unknown outcome. Compact the history, defragment each member, and disarm the alarm");
     }
   }
 

@@ -31,10 +31,10 @@ class ConsoleFaultsTest {
       textBlock =
           """
       kill,             'running':false,   is down,             restart
-      pause,            'paused':true,     is paused already,   resume
-      isolate,          'isolated':true,   is isolated already, heal
-      delay?millis=200, 'delayMillis':200, is delayed already,  heal
-      slow?millis=150,  'slowMillis':150,  is slow already,     heal
+      pause,            'paused':true,     is already paused,   resume
+      isolate,          'isolated':true,   is already isolated, heal
+      delay?millis=200, 'delayMillis':200, is already delayed,  heal
+      slow?millis=150,  'slowMillis':150,  is already slow,     heal
       """)
   void rejectsOneOfTwoIdenticalConcurrentFaults(
       String fault, String state, String reason, String cure) throws IOException {

@@ -47,10 +47,11 @@ class LanguageTest {
     assertThat(lines)
         .satisfiesExactly(
             port ->
-                assertThat(port).contains("Verbindungsaufbau abgelehnt", "Check that etcd runs"),
+                assertThat(port)
+                    .contains("Verbindungsaufbau abgelehnt", "Check that etcd is running"),
             proxy ->
                 assertThat(proxy)
-                    .contains("Verbindungsaufbau abgelehnt", "Check that the proxy runs"),
+                    .contains("Verbindungsaufbau abgelehnt", "Check that the proxy is running"),
             write ->
                 assertThat(write)
                     .containsPattern("(unterbrochen|zurückgesetzt).*it may expect https"));

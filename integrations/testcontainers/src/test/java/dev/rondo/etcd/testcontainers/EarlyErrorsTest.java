@@ -20,7 +20,7 @@ class EarlyErrorsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "max-txn-ops=9|must have the form --name or --name=value, was \"max-txn-ops=9\"",
+        "max-txn-ops=9|must have the form --name or --name=value, but was \"max-txn-ops=9\"",
         "--max-txn-ops 9|must have the form --name or --name=value",
         "--name=mine|--name must not be given, because the container sets it",
         "--config-file=/etcd.yml|etcd would ignore the flags that the container sets",

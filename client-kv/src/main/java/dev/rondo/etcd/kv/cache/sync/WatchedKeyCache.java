@@ -200,7 +200,9 @@ public final class WatchedKeyCache implements KeyCache {
     }
     EtcdException last = lastFailure().orElse(null);
     String detail =
-        calls.withReason("the cache is not loaded yet (to wait for it, call awaitRevision)", last);
+        calls.withReason(
+            "the cache is not loaded yet (to wait for it, call awaitRevision(Revision.NONE))",
+            last);
     return EtcdException.of(Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, "cache", detail, last);
   }
 

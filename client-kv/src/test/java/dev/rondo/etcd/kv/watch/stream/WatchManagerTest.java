@@ -76,10 +76,10 @@ class WatchManagerTest {
   void rejectsInvalidOptions() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> WatchOptions.of(options -> options.bufferEvents(0)))
-        .withMessage("bufferEvents must be at least 1, was 0");
+        .withMessage("bufferEvents must be at least 1, but was 0");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> WatchOptions.of(options -> options.bufferBytes(0)))
-        .withMessage("bufferBytes must be at least 1, was 0");
+        .withMessage("bufferBytes must be at least 1, but was 0");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> WatchOptions.of(options -> options.noPuts().noDeletes()))
         .withMessageContaining("noPuts and noDeletes");

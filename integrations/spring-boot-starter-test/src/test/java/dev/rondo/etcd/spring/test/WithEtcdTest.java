@@ -84,7 +84,8 @@ class WithEtcdTest {
 
   @Test
   void reportsAMalformedKeyAndAMissingSpringBootTestAnnotation() {
-    assertThatThrownBy(() -> load(NoValue.class)).hasStackTraceContaining("must be like key=value");
+    assertThatThrownBy(() -> load(NoValue.class))
+        .hasStackTraceContaining("must have the form key=value");
     assertThatThrownBy(() -> load(NoSpringBoot.class))
         .hasStackTraceContaining("needs @SpringBootTest");
   }

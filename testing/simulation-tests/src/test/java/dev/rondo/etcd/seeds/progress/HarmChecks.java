@@ -45,7 +45,7 @@ public final class HarmChecks {
   /** Fails the run if the client has dropped a member that responds. */
   public void checkDropped(ConnectionEvent.Disconnected event) {
     boolean wasRestored = cluster.history().wasRestoredSince(0);
-    if (wasRestored && event.failure().reason().contains("leads to another cluster")) {
+    if (wasRestored && event.failure().reason().contains("came from a different cluster")) {
       // the break that a proxy has hidden until now
       faults.begin(FaultEffect.BROKEN, null, process).endAt(cluster.loop().now());
     }
