@@ -662,8 +662,8 @@ public record Limits(
     private MoveLimits() {}
 
     /**
-     * Returns how long a stream waits at a faulty member before it fails over. This backoff is 0
-     * within the budget, then 100 ms, 300 ms, 700 ms and so on, and at most 51.1 s.
+     * Returns how long a stream waits at a faulty member before it fails over. Beyond the budget,
+     * this backoff is 100 ms, 300 ms, 700 ms and so on. It is normally 0 ms, at most 51.1 s.
      *
      * @param moves the number of failovers beyond the budget, including this one
      */
