@@ -36,7 +36,7 @@ public final class GuardedServers implements AutoCloseable {
   public static final String PASSWORD = "pass-word-ä";
   static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-  static final Status INVALID_TOKEN =
+  public static final Status INVALID_TOKEN =
       Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
   static final Status USER_EMPTY =
       Status.INVALID_ARGUMENT.withDescription("etcdserver: user name is empty");

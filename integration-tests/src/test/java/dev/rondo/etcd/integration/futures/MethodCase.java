@@ -104,7 +104,7 @@ record MethodCase(
     return List.of(
         on(
             AsyncKvClient.class,
-            WRITES + " get getWithHeader compact scan watch cache",
+            WRITES + " get getWithHeader compact scan children watch cache",
             caller -> plain(caller).kv().async()),
         on(AsyncKvClient.class, WRITES, MethodCase::withSlots).as("exactly once"),
         on(AsyncKvClient.class, WRITES + " get", MethodCase::batching).as("batching"),

@@ -345,7 +345,7 @@ class TransactTest {
     assertThat(calls.count()).isZero();
     for (EtcdException refusal : List.of(reads, writes)) {
       assertThat(refusal.code()).isEqualTo(Code.TOO_MANY_OPS);
-      assertThat(refusal).hasMessageContaining("room for " + limit);
+      assertThat(refusal).hasMessageContaining("room for only " + limit);
     }
     readAndWrite(client, limit, limit);
     assertThat(other.get(KeyRange.prefix("key-")).count()).isEqualTo(limit);
@@ -355,7 +355,7 @@ class TransactTest {
   void maxTxnOpsSetsTheOperationLimit() {
     try (Etcd small = Etcd.builder().endpoints(member.cluster().endpoints()).maxTxnOps(8).build()) {
       assertThatThrownBy(() -> readAndWrite(small.kv().namespace(prefix), 9, 1))
-          .hasMessageContaining("room for 8");
+          .hasMessageContaining("room for only 8");
     }
   }
 

@@ -25,13 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the expressions that turn a {@link Duration} into text with its own {@code toString}. */
 final class RawDurationScanner extends TreePathScanner<@Nullable Void, @Nullable Void> {
-  /** The methods of strings and loggers that print their arguments. */
+  /** The methods that print their arguments, apart from the static methods of {@code String}. */
   private static final Set<String> PRINTING_METHODS =
       Set.of(
           "append",
-          "format",
           "formatted",
-          "valueOf",
           "print",
           "printf",
           "println",
@@ -82,7 +80,8 @@ final class RawDurationScanner extends TreePathScanner<@Nullable Void, @Nullable
     if (call.getMethodSelect() instanceof MemberSelectTree method) {
       if (method.getIdentifier().contentEquals("toString")) {
         check(method.getExpression());
-      } else if (PRINTING_METHODS.contains(method.getIdentifier().toString())) {
+      } else if (method.getExpression().toString().equals("String")
+          || PRINTING_METHODS.contains(method.getIdentifier().toString())) {
         call.getArguments().forEach(this::check);
       }
     }

@@ -288,7 +288,7 @@ class AutoRegistrationTest {
     "ttl=10, ttl must be at least 1 s",
     "drain-time=-1s, must not be negative",
     "instance-id=a/b, without slashes",
-    "host=http://shop, without scheme",
+    "host=http://shop, without a scheme",
     "host=0.0.0.0, that callers can reach",
     "port=0, port must be from 1",
     "grpc-scheme=A, in lower case"

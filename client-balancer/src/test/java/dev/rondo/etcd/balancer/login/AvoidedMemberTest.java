@@ -1,6 +1,5 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.login;
 
-import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static dev.rondo.etcd.balancer.GuardedServers.PASSWORD;
 import static dev.rondo.etcd.balancer.GuardedServers.USER;
 import static dev.rondo.etcd.balancer.internal.Rpcs.Kv.GET;
@@ -9,12 +8,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.GuardedServers;
 import dev.rondo.etcd.balancer.call.GrpcCalls;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -55,7 +56,11 @@ class AvoidedMemberTest {
 
   @Test
   void keepsTheTokenIfTheAvoidanceExpiresBetweenTheStartOfACallAndItsPick() {
-    await().until(() -> connected(connection) == 2);
+    await()
+        .until(
+            () ->
+                connection.endpoints().stream()
+                    .allMatch(endpoint -> endpoint.state() == EndpointStatus.State.CONNECTED));
     servers
         .get(0)
         .on(
