@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,6 +67,9 @@ public final class CompanionCluster implements AutoCloseable {
   public static final String ETCD_VERSION = Engine.VERSION;
 
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String TIMEOUT_ADVICE =
+      ". Check for faults that are still in effect, and for an overloaded machine";
 
   private final CompanionSettings settings;
   private final ClusterEventLog eventLog = new ClusterEventLog(Clock.systemUTC());
@@ -559,7 +563,11 @@ public final class CompanionCluster implements AutoCloseable {
       return answer.orTimeout(DEFAULT_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       var cause = e.getCause() == null ? e : e.getCause();
-      throw new IllegalStateException("cannot " + what + ": " + cause.getMessage(), cause);
+      var reason =
+          cause instanceof TimeoutException
+              ? "no response within " + UnitText.duration(DEFAULT_TIMEOUT) + TIMEOUT_ADVICE
+              : cause.getMessage();
+      throw new IllegalStateException("cannot " + what + ": " + reason, cause);
     }
   }
 
@@ -571,7 +579,8 @@ public final class CompanionCluster implements AutoCloseable {
         var standing = members.stream().map(CompanionMember::describeState).toList();
         throw new IllegalStateException(
             "timed out after %s while waiting for %s; member states: %s"
-                .formatted(UnitText.duration(atMost), what, standing));
+                    .formatted(UnitText.duration(atMost), what, standing)
+                + TIMEOUT_ADVICE);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(5);

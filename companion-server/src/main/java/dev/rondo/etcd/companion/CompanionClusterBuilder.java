@@ -134,7 +134,8 @@ public final class CompanionClusterBuilder {
   public CompanionClusterBuilder maxRequestBytes(int bytes) {
     if (bytes < 1 || bytes > RequestLimits.MAX_BYTES) {
       throw new IllegalArgumentException(
-          "maxRequestBytes must be 1 to " + RequestLimits.MAX_BYTES + ", but was " + bytes);
+          "maxRequestBytes must be 1 byte to %s, but was %s"
+              .formatted(UnitText.size(RequestLimits.MAX_BYTES), UnitText.size(bytes)));
     }
     this.limits = new RequestLimits(bytes, limits.txnOps());
     return this;

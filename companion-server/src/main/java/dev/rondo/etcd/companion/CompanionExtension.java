@@ -124,7 +124,9 @@ public final class CompanionExtension
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot save the cluster's logs to " + LOGS, e);
+      throw new UncheckedIOException(
+          "cannot save the cluster's logs to " + LOGS + "; check that this directory is writable",
+          e);
     } finally {
       if (classes == 0) {
         close();

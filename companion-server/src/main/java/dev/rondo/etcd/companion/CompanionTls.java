@@ -57,7 +57,8 @@ public final class CompanionTls {
 
   private static Path readable(Path file) {
     if (!Files.isReadable(file)) {
-      throw new IllegalArgumentException("cannot read " + file);
+      throw new IllegalArgumentException(
+          "cannot read " + file + "; check that the file exists and is readable");
     }
     return file;
   }

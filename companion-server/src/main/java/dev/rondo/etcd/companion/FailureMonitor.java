@@ -155,8 +155,12 @@ final class FailureMonitor implements AutoCloseable {
     }
     var reason =
         failure instanceof IOException && dataDir != null
-            ? "it cannot write to the data directory " + dataDir + ": " + failure.getMessage()
-            : "of an internal error: " + failure;
+            ? "it cannot write to the data directory "
+                + dataDir
+                + ": "
+                + failure.getMessage()
+                + "; check the free disk space and the permissions"
+            : "of an internal error (probably a bug in the companion): " + failure;
     return new IllegalStateException(STOPPED + reason, failure);
   }
 

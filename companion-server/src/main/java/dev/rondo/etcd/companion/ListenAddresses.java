@@ -18,7 +18,9 @@ final class ListenAddresses {
   void add(InetSocketAddress address) {
     if (address.getPort() != 0 && taken.stream().anyMatch(other -> overlap(address, other))) {
       throw new IllegalStateException(
-          "cannot listen on " + text(address) + ": this port is configured more than once");
+          "cannot listen on "
+              + text(address)
+              + ": this port is configured more than once; give each URL its own port");
     }
     taken.add(address);
   }
@@ -39,7 +41,12 @@ final class ListenAddresses {
       socket.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
     } catch (IOException e) {
       throw new IllegalStateException(
-          "the console cannot listen on " + text(address) + ": " + e.getMessage(), e);
+          "the console cannot listen on "
+              + text(address)
+              + ": "
+              + e.getMessage()
+              + "; free the port, or choose another one (0 means any free port)",
+          e);
     }
   }
 

@@ -36,7 +36,11 @@ record ListenUrl(boolean hasTls, String host, int port, boolean isForMetrics) {
       var address = new InetSocketAddress(InetAddress.getAllByName(host)[0], port);
       return new MemberPort(address, hasTls, isForMetrics);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("unknown host " + host, e);
+      throw new IllegalStateException(
+          "unknown host "
+              + host
+              + "; listen on a host name or IP address of this machine, such as 127.0.0.1",
+          e);
     }
   }
 

@@ -163,7 +163,7 @@ final class MemberFactory implements AutoCloseable {
     try {
       return RatisConsensus.start(membership, resources.network(), machine, memory, journal);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start " + member, e);
+      throw new UncheckedIOException("cannot start " + member + ": " + e.getMessage(), e);
     }
   }
 

@@ -78,8 +78,10 @@ final class ParallelClose {
   }
 
   private static IllegalStateException explain(String member, Exception e, Duration atMost) {
+    var consequence = "; it serves no clients, but its threads may remain until the JVM exits";
     return e instanceof TimeoutException
-        ? new IllegalStateException(member + " has not stopped within " + UnitText.duration(atMost))
-        : new IllegalStateException(member + " could not be stopped", e.getCause());
+        ? new IllegalStateException(
+            member + " has not stopped within " + UnitText.duration(atMost) + consequence)
+        : new IllegalStateException(member + " could not be stopped" + consequence, e.getCause());
   }
 }

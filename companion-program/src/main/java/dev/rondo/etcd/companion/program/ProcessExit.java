@@ -77,7 +77,13 @@ final class ProcessExit {
     }
     failure.printStackTrace(errors);
     if (failure instanceof Error || thread.equals(mainThread)) {
-      halt(FAILED, line("the thread " + thread.getName() + " has failed"));
+      halt(
+          FAILED,
+          line(
+              "the thread "
+                  + thread.getName()
+                  + " has failed with the error above; this is probably a bug in the "
+                  + "companion"));
     }
   }
 

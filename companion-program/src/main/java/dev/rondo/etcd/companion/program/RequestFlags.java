@@ -57,7 +57,9 @@ final class RequestFlags {
     if (maxBytes != null && isAtLeast(1, maxBytes, "--max-request-bytes", findings)) {
       if (maxBytes > MOST_BYTES) {
         findings.warn(
-            "--max-request-bytes is lowered to " + MOST_BYTES + ", the companion's maximum");
+            "--max-request-bytes is lowered to "
+                + (MOST_BYTES >> 20)
+                + " MiB, the companion's maximum");
       }
       cluster.maxRequestBytes((int) Math.min(maxBytes, MOST_BYTES));
     }
@@ -77,7 +79,8 @@ final class RequestFlags {
       case "", "simple" -> {}
       case "jwt" ->
           findings.refuse(
-              "--auth-token=jwt is refused: the companion has only simple tokens; remove the flag");
+              "--auth-token=jwt is not supported: the companion has only simple tokens;"
+                  + " remove the flag");
       default -> findings.refuse("--auth-token must be simple");
     }
   }

@@ -119,7 +119,8 @@ final class UnsupportedFlags {
     } else if (value.matches(group.harmless())) {
       findings.warn(given.longestName() + " is ignored: " + group.reason());
     } else {
-      findings.refuse(given.longestName() + " is refused: " + group.reason());
+      findings.refuse(
+          given.longestName() + " is not supported: " + group.reason() + ". Remove this setting");
     }
   }
 }

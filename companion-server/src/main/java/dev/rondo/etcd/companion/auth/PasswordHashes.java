@@ -36,7 +36,7 @@ public final class PasswordHashes {
       return Base64.getEncoder()
           .encodeToString(MessageDigest.getInstance("SHA-256").digest(password.getBytes(UTF_8)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM has no SHA-256", e);
+      throw new IllegalStateException("this JVM has no SHA-256; check its security providers", e);
     }
   }
 
@@ -52,7 +52,8 @@ public final class PasswordHashes {
     try {
       return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(key).getEncoded();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM cannot hash passwords with PBKDF2", e);
+      throw new IllegalStateException(
+          "this JVM cannot hash passwords with PBKDF2; check its security providers", e);
     }
   }
 }

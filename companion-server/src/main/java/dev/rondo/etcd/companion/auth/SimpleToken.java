@@ -39,7 +39,7 @@ record SimpleToken(ByteString secretHash, long index) {
       return ByteString.copyFrom(
           MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JVM lacks SHA-256", e);
+      throw new IllegalStateException("this JVM lacks SHA-256; check its security providers", e);
     }
   }
 }

@@ -95,7 +95,12 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
     return members.stream()
         .filter(role)
         .findFirst()
-        .orElseThrow(() -> conflict("the cluster has no " + member + " at this moment"));
+        .orElseThrow(
+            () ->
+                conflict(
+                    "the cluster has no "
+                        + member
+                        + " at this moment; try again later, or use a member's name"));
   }
 
   private static ConsoleRefusal conflict(String reason) {

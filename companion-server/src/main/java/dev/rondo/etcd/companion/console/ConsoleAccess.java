@@ -43,7 +43,8 @@ final class ConsoleAccess {
     if (!request.header(HttpHeaderNames.ORIGIN).orElse(own).equals(own)
         || !(site.equals("none") || site.equals("same-origin"))) {
       throw new ConsoleRefusal(
-          HttpResponseStatus.FORBIDDEN, "requests from other sites are refused");
+          HttpResponseStatus.FORBIDDEN,
+          "requests from other sites are rejected; enter the console's URL in the address bar");
     }
   }
 

@@ -51,7 +51,8 @@ final class ConsolePage {
     try (var in = requireNonNull(ConsolePage.class.getResourceAsStream(name), name)) {
       return new String(in.readAllBytes(), UTF_8).replace("\r\n", "\n"); // as browsers hash it
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the console's " + name, e);
+      throw new UncheckedIOException(
+          "cannot read the console's " + name + "; the companion's jar may be damaged", e);
     }
   }
 

@@ -90,9 +90,10 @@ final class ConsoleRoutes implements RequestHandler {
   }
 
   private static HttpReply failed(Throwable cause) {
-    log.warn("a console action failed", cause);
+    log.warn("a console action failed; this is probably a bug in the companion", cause);
     return new ConsoleRefusal(
-            HttpResponseStatus.INTERNAL_SERVER_ERROR, "the action failed; see the log")
+            HttpResponseStatus.INTERNAL_SERVER_ERROR,
+            "the action failed because of an internal error; see the log")
         .reply();
   }
 }

@@ -54,7 +54,8 @@ public final class ConsoleServer implements AutoCloseable {
               + ":"
               + settings.port()
               + ": "
-              + bound.cause().getMessage(),
+              + bound.cause().getMessage()
+              + "; free the port, or choose another one (0 means any free port)",
           bound.cause());
     }
     var unused =

@@ -23,7 +23,7 @@ public enum MemberAction {
   /** Returns the state of the member that rules this action out, such as "is down". */
   Optional<String> obstacle(MemberSnapshot member) {
     if (!member.isRunning() && this != RESTART && this != HEAL) {
-      return Optional.of("is down");
+      return Optional.of("is down; restart it first");
     }
     boolean isDelayed = !member.delay().isZero();
     boolean isSlow = !member.slowness().isZero();
@@ -32,8 +32,8 @@ public enum MemberAction {
       case PAUSE -> when(member.isPaused(), "is already paused");
       case RESUME -> when(!member.isPaused(), "is not paused");
       case ISOLATE -> when(member.isIsolated(), "is already isolated");
-      case DELAY -> when(isDelayed, "is already delayed");
-      case SLOW -> when(isSlow, "is already slow");
+      case DELAY -> when(isDelayed, "is already delayed; heal it first");
+      case SLOW -> when(isSlow, "is already slow; heal it first");
       case HEAL ->
           when(
               !member.isIsolated() && !isDelayed && !isSlow,
@@ -41,7 +41,9 @@ public enum MemberAction {
       case LEAD ->
           when(
               !member.isFollower(),
-              member.isLeader() ? "is already the leader" : "is paused or isolated");
+              member.isLeader()
+                  ? "is already the leader"
+                  : "is paused or isolated; resume or heal it first");
     };
   }
 

@@ -14,6 +14,9 @@ import java.util.List;
  * @param founders the ids of the members with which the cluster was created, in their order
  */
 public record DataDirectory(List<Long> founders, Journal journal) {
+  /** Ends the messages about damaged or missing files. */
+  static final String DAMAGE_ADVICE =
+      "; restore the directory from a backup, or use a new directory";
 
   /**
    * Restores the state that a disk has, and raises its format to the newest. If it has no entry, as
@@ -103,7 +106,7 @@ public record DataDirectory(List<Long> founders, Journal journal) {
   static IllegalStateException refusal(String directory, Exception cause) {
     var reason = cause.getMessage(); // of the two below, only the name of a file
     if (cause instanceof NoSuchFileException) {
-      reason += " is missing";
+      reason += " is missing" + DAMAGE_ADVICE;
     } else if (cause instanceof AccessDeniedException) {
       reason += " (Permission denied)";
     }

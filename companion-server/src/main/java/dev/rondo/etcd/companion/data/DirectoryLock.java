@@ -28,7 +28,9 @@ final class DirectoryLock implements Closeable {
   static DirectoryLock acquire(Path directory) throws IOException {
     var path = directory.toRealPath().resolve(NAME);
     if (!HELD.add(path)) {
-      throw new IOException("another cluster in this process is using it");
+      throw new IOException(
+          "another cluster in this process is using it; close that cluster, or use "
+              + "another directory");
     }
     try {
       return new DirectoryLock(path, locked(path));
@@ -44,7 +46,8 @@ final class DirectoryLock implements Closeable {
       if (file.getChannel().tryLock(LOCKED_BYTE, 1, false) == null) {
         var owner = file.readLine();
         throw new IOException(
-            (owner == null ? "another process" : "process " + owner) + " is using it");
+            (owner == null ? "another process" : "process " + owner)
+                + " is using it; stop that process, or use another directory");
       }
       file.writeBytes(ProcessHandle.current().pid() + "\n");
       file.setLength(file.getFilePointer());

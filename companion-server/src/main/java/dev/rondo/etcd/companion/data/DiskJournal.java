@@ -148,7 +148,11 @@ final class DiskJournal implements Journal {
         markEnd();
       }
     } catch (IOException e) {
-      log.warn("cannot close the journal in {}", disk, e);
+      log.warn(
+          "cannot close the journal in {}; check the disk. If fsync is off, the "
+              + "latest writes may be lost",
+          disk,
+          e);
     }
   }
 }

@@ -48,13 +48,14 @@ record IdentityFile(List<Long> founders, long entries) {
           "it has storage format "
               + format
               + ", but this version of the companion reads only formats 1 to "
-              + FORMAT);
+              + FORMAT
+              + "; use a newer version of the companion");
     }
     var ids = properties.getProperty("founders", "");
     var entries = properties.getProperty("entries", "");
     var checked = isFirstFormat ? ids : ids + " " + entries;
     if (format == null || !checksum(checked).equals(properties.getProperty("checksum"))) {
-      throw new IOException(NAME + " is damaged");
+      throw new IOException(NAME + " is damaged" + DataDirectory.DAMAGE_ADVICE);
     }
     return new IdentityFile(
         Stream.of(ids.split(",", -1)).map(id -> Long.parseUnsignedLong(id, 16)).toList(),

@@ -98,7 +98,11 @@ final class JournalReader {
       in.skipNBytes(intact);
       if (!isNewest || JournalRecord.beginsAfter(intact, in)) {
         throw new IOException(
-            name + " is damaged at byte " + intact + ", in the middle of the journal");
+            name
+                + " is damaged at byte "
+                + intact
+                + ", in the middle of the journal"
+                + DataDirectory.DAMAGE_ADVICE);
       }
     }
   }
@@ -107,12 +111,17 @@ final class JournalReader {
     if (lastIndex < expected) {
       throw new IOException(
           "%s is damaged at byte %s: the journal ends with entry %s, but it had %s entries"
-              .formatted(name, intact, lastIndex, expected));
+                  .formatted(name, intact, lastIndex, expected)
+              + DataDirectory.DAMAGE_ADVICE);
     }
     long rest = disk.size(name) - intact;
     if (rest > 0) {
       log.warn(
-          "{} in {} ends with an incomplete write of {} bytes, which is dropped", name, disk, rest);
+          "{} in {} ends with an incomplete write of {} bytes, which is dropped; "
+              + "this is normal after a crash, and needs no action",
+          name,
+          disk,
+          rest);
     }
   }
 }

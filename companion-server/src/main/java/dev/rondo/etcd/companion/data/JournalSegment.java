@@ -38,7 +38,8 @@ record JournalSegment(long firstIndex) {
   }
 
   static IOException missing(long index) {
-    return new IOException("entry " + index + " of the journal is missing");
+    return new IOException(
+        "entry " + index + " of the journal is missing" + DataDirectory.DAMAGE_ADVICE);
   }
 
   /** Deletes the segments that have no entry after a snapshot. */

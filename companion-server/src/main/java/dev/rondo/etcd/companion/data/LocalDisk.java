@@ -43,7 +43,9 @@ public final class LocalDisk implements Disk {
     try {
       create(directory);
       if (Files.isDirectory(directory.resolve("member").resolve("snap"))) {
-        throw new IOException("it belongs to etcd, whose files the companion cannot read");
+        throw new IOException(
+            "it belongs to etcd, whose files the companion cannot read; use another "
+                + "directory");
       }
       return new LocalDisk(directory, DirectoryLock.acquire(directory));
     } catch (IOException e) {
@@ -57,7 +59,7 @@ public final class LocalDisk implements Disk {
       return;
     }
     if (Files.isRegularFile(directory)) {
-      throw new IOException(directory + " is a file");
+      throw new IOException(directory + " is a file; remove it, or use another path");
     }
     create(parent);
     if (IS_POSIX) {

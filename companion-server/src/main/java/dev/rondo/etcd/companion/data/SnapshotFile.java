@@ -47,7 +47,7 @@ final class SnapshotFile {
 
   private static DataInputStream openIntact(Disk disk) throws IOException {
     if (!isIntact(disk)) {
-      throw new IOException(NAME + " is damaged");
+      throw new IOException(NAME + " is damaged" + DataDirectory.DAMAGE_ADVICE);
     }
     return new DataInputStream(disk.read(NAME));
   }

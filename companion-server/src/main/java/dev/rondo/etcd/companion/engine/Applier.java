@@ -66,11 +66,16 @@ final class Applier {
       // This is a bug, and all members fail alike. The change was rolled back, so the other
       // commands can still be applied.
       log.error(
-          "cannot apply a {} command because of an internal error; the request fails",
+          "cannot apply a {} command because of an internal error; the request "
+              + "fails. This is a bug in the companion",
           command.getChangeCase(),
           e);
       return new ApplyResult.ApplyFailure(
-          Status.INTERNAL.withDescription("the request could not be applied").asRuntimeException());
+          Status.INTERNAL
+              .withDescription(
+                  "the request could not be applied because of a bug in the companion; see "
+                      + "the server's log")
+              .asRuntimeException());
     }
   }
 

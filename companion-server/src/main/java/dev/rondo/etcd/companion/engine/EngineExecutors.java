@@ -44,7 +44,10 @@ public record EngineExecutors(
     try {
       task.run();
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.warn("a periodic task failed and will be retried", e);
+      log.warn(
+          "a periodic task failed and will be retried; if this repeats although the"
+              + " JVM has enough memory, it is a bug in the companion",
+          e);
     }
   }
 }

@@ -122,7 +122,8 @@ final class LeaderClient implements AutoCloseable {
     try {
       return answer == null ? null : PeerResponse.parseFrom(answer);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot parse a peer's response", e);
+      throw new IllegalStateException(
+          "internal error: cannot parse a peer's response; this is a bug in the companion", e);
     }
   }
 }

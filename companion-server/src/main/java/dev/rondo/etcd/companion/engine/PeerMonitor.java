@@ -130,7 +130,8 @@ final class PeerMonitor implements AutoCloseable {
         removalDetector.removed(settings.memberId());
       }
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot parse a peer's response", e);
+      throw new IllegalStateException(
+          "internal error: cannot parse a peer's response; this is a bug in the companion", e);
     }
   }
 

@@ -48,7 +48,10 @@ final class PeerRequestHandler {
           membership.promote(request.getMemberPromote()).thenApply(response::setMemberPromote);
       case PING -> CompletableFuture.completedFuture(response.setPing(membership.handlePing(from)));
       case REQUEST_NOT_SET ->
-          CompletableFuture.failedFuture(new IllegalStateException("a peer sent an empty request"));
+          CompletableFuture.failedFuture(
+              new IllegalStateException(
+                  "internal error: a peer sent an empty request; this is a bug in the "
+                      + "companion"));
     };
   }
 

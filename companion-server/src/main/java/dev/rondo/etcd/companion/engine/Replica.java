@@ -71,7 +71,10 @@ final class Replica implements StateMachine {
       in.setRecursionLimit(RequestLimits.MAX_MESSAGE_DEPTH + LEVELS_AROUND_A_REQUEST);
       return CommandBatch.parseFrom(in);
     } catch (IOException e) {
-      throw new IllegalStateException("cannot parse a Raft log entry", e);
+      throw new IllegalStateException(
+          "internal error: cannot parse a Raft log entry; this is probably a bug in"
+              + " the companion",
+          e);
     }
   }
 

@@ -63,7 +63,12 @@ public final class BalancingListener implements AutoCloseable {
     if (!bound.isSuccess()) {
       var text = address.getHostString() + ":" + address.getPort();
       throw new IllegalStateException(
-          "the front (load balancer) cannot listen on " + text + ": " + bound.cause().getMessage(),
+          "the front (load balancer) cannot listen on "
+              + text
+              + ": "
+              + bound.cause().getMessage()
+              + "; free the port, or choose another address or port (0 means any free "
+              + "port)",
           bound.cause());
     }
     var unused =

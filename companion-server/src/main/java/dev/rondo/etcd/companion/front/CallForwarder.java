@@ -83,7 +83,10 @@ final class CallForwarder {
     }
     trailers
         .setInt("grpc-status", Status.Code.UNAVAILABLE.value())
-        .set("grpc-message", "the load balancer has no connection to a member for this call");
+        .set(
+            "grpc-message",
+            "the load balancer has no connection to a member for this call; the "
+                + "member may be down");
     return new DefaultHttp2HeadersFrame(trailers, true);
   }
 

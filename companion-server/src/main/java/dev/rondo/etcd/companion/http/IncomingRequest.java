@@ -48,7 +48,9 @@ public final class IncomingRequest {
         GatewayErrors.reply(
             HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
             Status.RESOURCE_EXHAUSTED.withDescription(
-                "the request body is larger than " + UnitText.size(limit))));
+                "the request body is larger than "
+                    + UnitText.size(limit)
+                    + "; send less data, or raise --max-request-bytes or maxRequestBytes()")));
   }
 
   /** Adds a part of the body, or returns why the request is refused. */

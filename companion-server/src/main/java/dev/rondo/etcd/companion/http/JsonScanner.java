@@ -199,7 +199,7 @@ final class JsonScanner {
   }
 
   static StatusException tooDeep(int levels) {
-    return invalid("the request has more than " + levels + " levels");
+    return invalid("the request has more than " + levels + " levels of nesting");
   }
 
   static StatusException invalid(String description) {

@@ -42,7 +42,8 @@ final class GatedListener extends AbstractServerChannel {
     try {
       this.socket = ServerSocketChannel.open();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot open a socket", e);
+      throw new UncheckedIOException(
+          "cannot open a socket; check the limit on open files (ulimit -n)", e);
     }
   }
 
@@ -61,7 +62,11 @@ final class GatedListener extends AbstractServerChannel {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | RuntimeException e) {
-        log.warn("cannot accept a connection at {}; retrying", localAddress(), e);
+        log.warn(
+            "cannot accept a connection at {}; retrying. If this repeats, check the "
+                + "limit on open files (ulimit -n)",
+            localAddress(),
+            e);
         LockSupport.parkNanos(RETRY_NANOS); // the process may be out of file descriptors
       } catch (OutOfMemoryError e) {
         LockSupport.parkNanos(RETRY_NANOS); // the cluster ends if the heap stays full
@@ -94,7 +99,8 @@ final class GatedListener extends AbstractServerChannel {
       LockSupport.unpark(acceptor);
       acceptor.join(STOP_TIMEOUT_MILLIS); // the kernel listens until accept() has returned
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot close " + this, e);
+      throw new UncheckedIOException(
+          "cannot close " + this + "; the port may stay in use until the JVM exits", e);
     } catch (InterruptedException e) {
       wasInterrupted = true;
     } finally {

@@ -28,7 +28,10 @@ final class PortReservation implements AutoCloseable {
    */
   static PortReservation of(InetSocketAddress address) {
     if (address.isUnresolved()) {
-      throw new IllegalArgumentException("unknown host " + address.getHostString());
+      throw new IllegalArgumentException(
+          "unknown host "
+              + address.getHostString()
+              + "; listen on a host name or IP address of this machine, such as 127.0.0.1");
     }
     try {
       var socket = SocketChannel.open();
@@ -44,13 +47,25 @@ final class PortReservation implements AutoCloseable {
     } catch (BindException e) {
       throw inUse(address, e);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot bind to " + text(address), e);
+      throw new UncheckedIOException(
+          "cannot bind to "
+              + text(address)
+              + ": "
+              + e.getMessage()
+              + "; check the address, and the limit on open files (ulimit -n)",
+          e);
     }
   }
 
   static IllegalStateException inUse(InetSocketAddress address, IOException cause) {
     return new IllegalStateException(
-        "cannot listen on " + text(address) + ": " + cause.getMessage(), cause);
+        "cannot listen on "
+            + text(address)
+            + ": "
+            + cause.getMessage()
+            + "; free the port, or choose another address or port (0 means any free "
+            + "port)",
+        cause);
   }
 
   /** Formats an address for messages. */
@@ -69,7 +84,8 @@ final class PortReservation implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot release " + text(address), e);
+      throw new UncheckedIOException(
+          "cannot release " + text(address) + "; the port may stay in use until the JVM exits", e);
     }
   }
 }

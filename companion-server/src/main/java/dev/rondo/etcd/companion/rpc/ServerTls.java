@@ -45,7 +45,11 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
     try {
       return Files.readString(file, US_ASCII);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + file, e);
+      throw new UncheckedIOException(
+          "cannot read "
+              + file
+              + "; check that it is a readable PEM file with only ASCII characters",
+          e);
     }
   }
 

@@ -27,7 +27,9 @@ final class FailureStatus {
     if (failure instanceof StatusRuntimeException refusal) {
       return refusal.getStatus();
     }
-    log.error("a request failed with an unexpected error", failure);
+    log.error(
+        "a request failed with an unexpected error; this is probably a bug in the" + " companion",
+        failure);
     return Status.UNKNOWN.withDescription("companion server: internal error, see the server's log");
   }
 }

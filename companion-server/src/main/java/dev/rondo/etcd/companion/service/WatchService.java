@@ -100,7 +100,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public void fail(RuntimeException cause) {
       try {
         call.onError(cause);
-        LOG.warn("a watch stream failed because of an internal error", cause);
+        LOG.warn(
+            "a watch stream failed because of an internal error; this is probably a "
+                + "bug in the companion",
+            cause);
       } catch (IllegalStateException e) {
         // The call was closed concurrently, which is why sending failed.
       }

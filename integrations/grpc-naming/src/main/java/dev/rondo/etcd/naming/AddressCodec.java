@@ -47,8 +47,8 @@ final class AddressCodec implements Codec<ServiceAddress> {
   private static Bytes checkSize(Bytes entry) {
     if (entry.size() > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "a registry entry, including its metadata, must be at most %s KiB, but was %s bytes"
-              .formatted(MAX_BYTES / 1024, entry.size()));
+          "a registry entry, including its metadata, must be at most %s KiB, but was %s KiB"
+              .formatted(MAX_BYTES / 1024, (entry.size() + 1023) / 1024));
     }
     return entry;
   }

@@ -148,7 +148,11 @@ final class HostLookups {
       return false;
     }
     if (addresses.isEmpty()) {
-      log.warn("skipping the instances at {} until that host can be resolved", host);
+      log.warn(
+          "skipping the instances at {} until that host can be resolved; check the "
+              + "DNS records, or register the instances with an address that callers can "
+              + "resolve",
+          host);
     }
     found.put(host, addresses);
     return true;

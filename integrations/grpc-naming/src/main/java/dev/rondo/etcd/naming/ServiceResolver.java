@@ -112,9 +112,16 @@ final class ServiceResolver extends NameResolver {
       hasServers = true;
       listener.onResult(result(servers).build());
     } else if (instances.isEmpty()) {
-      failCalls(listener, unavailable("has no instances"));
+      failCalls(
+          listener,
+          unavailable(
+              "has no instances; check the service name, and that a server is " + "registered"));
     } else if (!hosts.isWaiting()) {
-      failCalls(listener, unavailable("has no instance whose host can be resolved"));
+      failCalls(
+          listener,
+          unavailable(
+              "has no instance whose host can be resolved; check the DNS records of the"
+                  + " registered hosts"));
     }
   }
 

@@ -285,7 +285,13 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
     requireStarted("awaitHealthy");
     if (StatusPages.poll(timeout(), () -> Optional.of(this).filter(EtcdContainer::checkHealth))
         .isEmpty()) {
-      throw new NotHealthyException(name + " is not healthy after " + format(timeout()) + output());
+      throw new NotHealthyException(
+          name
+              + " is not healthy after "
+              + format(timeout())
+              + "; check for a missing leader or an alarm, or allow more time with "
+              + "withStartupTimeout"
+              + output());
     }
   }
 

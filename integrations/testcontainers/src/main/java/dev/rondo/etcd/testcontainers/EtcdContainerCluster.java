@@ -161,7 +161,9 @@ public final class EtcdContainerCluster implements Startable {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the cluster has no leader after " + EtcdContainer.format(timeout)));
+                    "the cluster has no leader after "
+                        + EtcdContainer.format(timeout)
+                        + "; check the members' logs, or allow more time with withStartupTimeout"));
   }
 
   private Optional<EtcdContainer> leader() {
@@ -169,7 +171,8 @@ public final class EtcdContainerCluster implements Startable {
     if (active.size() <= members.size() / 2) {
       throw new IllegalStateException(
           "the cluster cannot elect a leader, because only %s of %s members are running and not paused"
-              .formatted(active.size(), members.size()));
+                  .formatted(active.size(), members.size())
+              + "; restart or resume members until they are a majority");
     }
     // A former leader that was paused may still believe that it leads. The health check makes it
     // learn of its successor, so ask it again afterwards.

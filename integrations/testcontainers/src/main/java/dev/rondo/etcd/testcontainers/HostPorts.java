@@ -27,7 +27,13 @@ final class HostPorts {
         .filter(HostPorts::isFree)
         .findFirst()
         .orElseThrow(
-            () -> new IllegalStateException("no free port between " + FIRST + " and " + END));
+            () ->
+                new IllegalStateException(
+                    "no free port between "
+                        + FIRST
+                        + " and "
+                        + END
+                        + "; stop leftover containers or processes that use these ports"));
   }
 
   private static boolean isFree(int port) {

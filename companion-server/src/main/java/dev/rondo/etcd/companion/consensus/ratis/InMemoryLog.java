@@ -55,7 +55,8 @@ final class InMemoryLog extends RaftLogBase {
 
   @Override
   public EntryWithData getEntryWithData(long index) {
-    throw new UnsupportedOperationException("LogSender reads the entries itself");
+    // LogSender reads the entries itself.
+    throw RatisInternals.unexpectedCall("getEntryWithData");
   }
 
   @Override
@@ -134,16 +135,19 @@ final class InMemoryLog extends RaftLogBase {
 
   @Override
   protected CompletableFuture<Long> truncateImpl(long index) {
-    throw new UnsupportedOperationException("appending replaces conflicting entries");
+    // Appending an entry already replaces the entries that conflict with it.
+    throw RatisInternals.unexpectedCall("truncateImpl");
   }
 
   @Override
   protected CompletableFuture<Long> purgeImpl(long index) {
-    throw new UnsupportedOperationException("Ratis takes no snapshots");
+    // The companion takes the snapshots, not Ratis.
+    throw RatisInternals.unexpectedCall("purgeImpl");
   }
 
   @Override
   public CompletableFuture<Long> onSnapshotInstalled(long index) {
-    throw new UnsupportedOperationException("Ratis installs no snapshots");
+    // LogReceiver installs snapshots, not Ratis.
+    throw RatisInternals.unexpectedCall("onSnapshotInstalled");
   }
 }

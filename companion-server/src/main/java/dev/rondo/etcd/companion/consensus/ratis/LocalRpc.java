@@ -56,7 +56,8 @@ final class LocalRpc implements RaftServerRpc {
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
-    throw new UnsupportedOperationException("snapshots are not files");
+    // Ratis sends snapshots as files. The companion's are not files, and use sendSnapshot.
+    throw RatisInternals.unexpectedCall("installSnapshot");
   }
 
   /**

@@ -71,7 +71,12 @@ final class LogEntries {
       return;
     }
     if (index > nextIndex()) {
-      throw new IllegalStateException("entry " + index + " does not follow " + last());
+      throw new IllegalStateException(
+          "internal error: Raft log entry "
+              + index
+              + " does not follow "
+              + last()
+              + RatisInternals.FAULT_ADVICE);
     }
     while (nextIndex() > index) {
       bytes -= entries.pollLastEntry().getValue().getSerializedSize();

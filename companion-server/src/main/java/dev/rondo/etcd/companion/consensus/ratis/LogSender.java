@@ -153,7 +153,11 @@ final class LogSender extends LogAppenderBase {
                 : request.getEntries(0).getIndex();
         getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
       }
-      default -> LOG.warn("{}: unknown response {}", this, reply.getResult());
+      default ->
+          LOG.warn(
+              "{}: ignoring the unknown response {} from a follower" + RatisInternals.FAULT_ADVICE,
+              this,
+              reply.getResult());
     }
   }
 

@@ -148,7 +148,8 @@ public final class RatisConsensus implements Consensus {
   public CompletableFuture<Void> propose(ByteString entry) {
     if (entry.isEmpty() || entry.size() > MAX_ENTRY_BYTES) {
       throw new IllegalArgumentException(
-          "an entry must have 1 to " + MAX_ENTRY_BYTES + " bytes, but had " + entry.size());
+          "an entry must have 1 byte to %s MiB, but had %s bytes"
+              .formatted(MAX_ENTRY_BYTES >> 20, entry.size()));
     }
     long leader = leadership().leader();
     if (leader == KnownLeader.NONE) {
@@ -264,7 +265,8 @@ public final class RatisConsensus implements Consensus {
     try {
       server.startLeaderElection(request.build()); // refused if an election has begun meanwhile
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start an election", e);
+      throw new UncheckedIOException(
+          "internal error: cannot start an election" + RatisInternals.FAULT_ADVICE, e);
     }
   }
 
@@ -423,7 +425,10 @@ public final class RatisConsensus implements Consensus {
   /** Ratis ends by itself when the member was removed, and after an error that it only logs. */
   void serverEnded() {
     if (configuration().contains(settings.member())) {
-      var failure = new IllegalStateException("a member's Raft server has stopped unexpectedly");
+      var failure =
+          new IllegalStateException(
+              "a member's Raft server has stopped unexpectedly; look for an earlier "
+                  + "error from Ratis in the log");
       var unused = leadershipMonitor.later(REMOVAL_TIME, () -> machine.failed(failure));
     }
   }
@@ -450,7 +455,10 @@ public final class RatisConsensus implements Consensus {
       log.close();
       memory.remember(log.loadMetadata(), applied.stop());
     } catch (IOException e) {
-      throw new IllegalStateException("a member could not be stopped", e);
+      throw new IllegalStateException(
+          "a member could not be stopped because of an internal error"
+              + RatisInternals.FAULT_ADVICE,
+          e);
     }
   }
 

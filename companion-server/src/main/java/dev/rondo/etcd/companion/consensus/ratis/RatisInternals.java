@@ -22,6 +22,12 @@ import org.apache.ratis.util.Timestamp;
  * when a member starts.
  */
 final class RatisInternals {
+  /** Ends the messages about faults that a different version of Ratis could cause. */
+  static final String FAULT_ADVICE =
+      ". The likely cause is a different Apache Ratis version on the class path"
+          + " than the companion's POM declares; otherwise this is a bug in the "
+          + "companion";
+
   private static final long CENTURY_MILLIS = Duration.ofDays(36_500).toMillis();
 
   private final RaftServer.Division division;
@@ -125,8 +131,15 @@ final class RatisInternals {
     try {
       return method.invoke(target, arguments);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Ratis failed in " + method.getName(), e);
+      throw new IllegalStateException(
+          "internal error: Ratis failed in " + method.getName() + FAULT_ADVICE, e);
     }
+  }
+
+  /** Returns the exception for a method that Ratis is never expected to call. */
+  static UnsupportedOperationException unexpectedCall(String method) {
+    return new UnsupportedOperationException(
+        "internal error: Ratis has unexpectedly called " + method + FAULT_ADVICE);
   }
 
   private static IllegalStateException otherVersion(ReflectiveOperationException cause) {

@@ -132,7 +132,7 @@ final class ServerThreads {
 
     void check() throws IOException {
       if (failure != null) {
-        throw new IOException("a member's Raft server failed", failure);
+        throw new IOException("a member's Raft server failed with " + failure, failure);
       }
     }
   }

@@ -107,9 +107,13 @@ final class CandidateCallbacks {
       return true;
     } catch (Throwable e) {
       if (isOnlyEndOfTerm(e)) {
-        log.warn("{} has thrown an exception: {}", name, e.toString());
+        log.warn(
+            "{} has thrown an exception: {}. This is expected when a leader's term "
+                + "ends, and usually needs no action",
+            name,
+            e.toString());
       } else {
-        log.warn("{} has thrown an exception", name, e);
+        log.warn("{} has thrown an exception; use the stack trace to correct that code", name, e);
       }
       return false;
     } finally {

@@ -137,7 +137,11 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
     FencedLock lock = obtain(lockKey);
     if (!lock.tryLock(TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS)) {
       throw new TimeoutException(
-          "could not acquire the lock " + lockKey + " within " + format(wait));
+          "could not acquire the lock "
+              + lockKey
+              + " within "
+              + format(wait)
+              + ", because another thread or process holds it or is ahead in the queue");
     }
     return lock::unlock;
   }

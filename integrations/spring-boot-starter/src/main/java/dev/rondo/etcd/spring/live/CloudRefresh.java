@@ -67,7 +67,8 @@ final class CloudRefresh implements BeanRefresh {
       } else {
         LOG.warn(
             "A listener of Spring Cloud's refresh has failed."
-                + " The new configuration is in effect regardless",
+                + " The new configuration is in effect regardless; use the stack trace to "
+                + "correct the listener",
             e);
       }
     }
@@ -89,7 +90,8 @@ final class CloudRefresh implements BeanRefresh {
   private static void warnWithoutValues(Throwable failure) {
     LOG.warn(
         "Spring Cloud could not refresh all beans: {}. Some beans may still have their old values."
-            + " Exception messages are omitted, because they could contain secrets",
+            + " Exception messages are omitted, because they could contain secrets; use"
+            + " the stack trace to find the bean",
         BindFailures.describe(failure),
         BindFailures.withoutMessages(failure));
   }

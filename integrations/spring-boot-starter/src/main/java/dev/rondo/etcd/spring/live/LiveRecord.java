@@ -69,7 +69,8 @@ final class LiveRecord<T extends Record> implements Live<T> {
         }
       } catch (Throwable thrown) {
         LOG.warn(
-            "A listener of {} has failed. The new record is in effect regardless",
+            "A listener of {} has failed. The new record is in effect regardless; use"
+                + " the stack trace to correct the listener",
             LiveRecord.this,
             thrown);
       }

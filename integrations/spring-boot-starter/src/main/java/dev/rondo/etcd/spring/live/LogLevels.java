@@ -98,7 +98,12 @@ public final class LogLevels {
     try {
       logging.setLogLevel(logger.equals(ROOT) ? null : logger, level);
     } catch (RuntimeException e) { // not fatal, as in Spring Boot itself
-      LOG.warn("Cannot set the level of the logger {}", logger, e);
+      LOG.warn(
+          "Cannot set the level of the logger {} after a configuration change in "
+              + "etcd. The other changes are applied; see the logging system's exception "
+              + "for the cause",
+          logger,
+          e);
     }
   }
 

@@ -70,7 +70,11 @@ final class PropertiesBinder {
     T bound = bind(type, annotation, environment, BindHandler.DEFAULT);
     if (bound == null) { // ignoreInvalidFields has suppressed a failure of the whole record
       throw new EtcdConfigurationException(
-          annotation.prefix() + " is not a valid " + type.getSimpleName());
+          annotation.prefix()
+              + " is not a valid "
+              + type.getSimpleName()
+              + "; check the properties under that prefix against the record's components"
+              + " and constructor");
     }
     return bound;
   }

@@ -114,7 +114,7 @@ final class Documents {
     } catch (EtcdConfigurationException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw key.refused("is not a valid properties file");
+      throw key.refused("is not a valid properties file; check its backslash escapes");
     }
   }
 
