@@ -82,8 +82,7 @@ final class ProcessExit {
           line(
               "the thread "
                   + thread.getName()
-                  + " has failed with the error above; this is probably a bug in the "
-                  + "companion"));
+                  + " has failed with the error above; this is probably a bug in the companion"));
     }
   }
 

@@ -44,8 +44,7 @@ public final class LocalDisk implements Disk {
       create(directory);
       if (Files.isDirectory(directory.resolve("member").resolve("snap"))) {
         throw new IOException(
-            "it belongs to etcd, whose files the companion cannot read; use another "
-                + "directory");
+            "it belongs to etcd, whose files the companion cannot read; use another directory");
       }
       return new LocalDisk(directory, DirectoryLock.acquire(directory));
     } catch (IOException e) {

@@ -50,8 +50,7 @@ final class PeerRequestHandler {
       case REQUEST_NOT_SET ->
           CompletableFuture.failedFuture(
               new IllegalStateException(
-                  "internal error: a peer sent an empty request; this is a bug in the "
-                      + "companion"));
+                  "internal error: a peer sent an empty request; this is a bug in the companion"));
     };
   }
 

@@ -67,8 +67,7 @@ public final class BalancingListener implements AutoCloseable {
               + text
               + ": "
               + bound.cause().getMessage()
-              + "; free the port, or choose another address or port (0 means any free "
-              + "port)",
+              + "; free the port, or choose another address or port (0 means any free port)",
           bound.cause());
     }
     var unused =

@@ -63,8 +63,7 @@ final class PortReservation implements AutoCloseable {
             + text(address)
             + ": "
             + cause.getMessage()
-            + "; free the port, or choose another address or port (0 means any free "
-            + "port)",
+            + "; free the port, or choose another address or port (0 means any free port)",
         cause);
   }
 

@@ -28,7 +28,7 @@ final class FailureStatus {
       return refusal.getStatus();
     }
     log.error(
-        "a request failed with an unexpected error; this is probably a bug in the" + " companion",
+        "a request failed with an unexpected error; this is probably a bug in the companion",
         failure);
     return Status.UNKNOWN.withDescription("companion server: internal error, see the server's log");
   }

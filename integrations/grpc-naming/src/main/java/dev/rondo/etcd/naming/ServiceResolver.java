@@ -114,8 +114,7 @@ final class ServiceResolver extends NameResolver {
     } else if (instances.isEmpty()) {
       failCalls(
           listener,
-          unavailable(
-              "has no instances; check the service name, and that a server is " + "registered"));
+          unavailable("has no instances; check the service name, and that a server is registered"));
     } else if (!hosts.isWaiting()) {
       failCalls(
           listener,

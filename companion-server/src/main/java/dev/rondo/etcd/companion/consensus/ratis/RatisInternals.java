@@ -25,8 +25,7 @@ final class RatisInternals {
   /** Ends the messages about faults that a different version of Ratis could cause. */
   static final String FAULT_ADVICE =
       ". The likely cause is a different Apache Ratis version on the class path"
-          + " than the companion's POM declares; otherwise this is a bug in the "
-          + "companion";
+          + " than the companion's POM declares; otherwise this is a bug in the companion";
 
   private static final long CENTURY_MILLIS = Duration.ofDays(36_500).toMillis();
 
