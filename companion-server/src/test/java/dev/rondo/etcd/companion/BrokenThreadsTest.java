@@ -105,7 +105,9 @@ class BrokenThreadsTest {
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(() -> closing.await(Duration.ofMillis(100)))
-        .hasMessage("m0 has not stopped within 100 ms");
+        .hasMessage(
+            "m0 has not stopped within 100 ms; it serves no clients, but its threads "
+                + "may remain until the JVM exits");
     assertThat(Thread.interrupted()).isTrue();
     assertThat(CompanionClient.areRefused(cluster.endpoints())).isTrue();
   }

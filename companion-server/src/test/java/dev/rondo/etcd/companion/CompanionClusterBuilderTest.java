@@ -42,7 +42,7 @@ class CompanionClusterBuilderTest {
             "member m0 has no certificate; call identity() on the member's options, or on"
                 + " CompanionTls.Builder to set one certificate for all members");
     assertThatThrownBy(() -> CompanionTls.builder().clientCa(Path.of("no-such-file")))
-        .hasMessage("cannot read no-such-file");
+        .hasMessage("cannot read no-such-file; check that the file exists and is readable");
     assertThatThrownBy(
             () ->
                 CompanionCluster.builder()
@@ -61,7 +61,13 @@ class CompanionClusterBuilderTest {
 
       assertThatThrownBy(
               () -> builder.member(0, member -> member.listen("127.0.0.1", port)).start())
-          .hasMessage("cannot listen on 127.0.0.1:" + port + ": " + SystemTexts.ADDRESS_IN_USE);
+          .hasMessage(
+              "cannot listen on 127.0.0.1:"
+                  + port
+                  + ": "
+                  + SystemTexts.ADDRESS_IN_USE
+                  + "; free the port, or choose another address or port (0 means any free "
+                  + "port)");
     }
   }
 

@@ -113,7 +113,9 @@ class CompanionClusterTest {
               "timed out after 500 ms while waiting for the cluster to become ready;"
                   + " member states: [m0: ")
           .hasMessageContaining("leads=false")
-          .hasMessageEndingWith("m1 is down, m2 is down]");
+          .hasMessageEndingWith(
+              "m1 is down, m2 is down]. Check for faults that are still in effect, and "
+                  + "for an overloaded machine");
     }
   }
 

@@ -175,7 +175,10 @@ class DataDirTest {
   @Test
   void staysLockedAgainstOtherProcessesAfterRejectingASecondCluster() {
     try (var unused = builder().start()) {
-      assertRefused(builder(), "another cluster in this process is using it");
+      assertRefused(
+          builder(),
+          "another cluster in this process is using it; close that cluster, or use "
+              + "another directory");
 
       assertThatThrownBy(() -> new ClusterProcess(home, "dataDir=" + directory()).close())
           .hasMessageContaining(
@@ -187,14 +190,16 @@ class DataDirTest {
   void rejectsAnEtcdDataDirectory() throws IOException {
     Files.createDirectories(directory().resolve("member").resolve("snap"));
 
-    assertRefused(builder(), "it belongs to etcd, whose files the companion cannot read");
+    assertRefused(
+        builder(),
+        "it belongs to etcd, whose files the companion cannot read; use another " + "directory");
   }
 
   @Test
   void refusesAFile() throws IOException {
     var file = Files.createFile(home.resolve("new"));
 
-    assertRefused(builder(), file + " is a file");
+    assertRefused(builder(), file + " is a file; remove it, or use another path");
   }
 
   private void assertRefused(CompanionClusterBuilder builder, String reason) {

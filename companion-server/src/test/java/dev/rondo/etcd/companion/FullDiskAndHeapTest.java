@@ -76,7 +76,7 @@ class FullDiskAndHeapTest {
   private String diskIsFull() {
     return "the cluster has stopped because it cannot write to the data directory "
         + home
-        + ": No space left on device";
+        + ": No space left on device; check the free disk space and the permissions";
   }
 
   @ParameterizedTest

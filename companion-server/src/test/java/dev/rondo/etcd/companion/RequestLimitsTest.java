@@ -180,7 +180,7 @@ class RequestLimitsTest {
     var builder = CompanionCluster.builder();
 
     assertThatThrownBy(() -> builder.maxRequestBytes(33_554_433))
-        .hasMessage("maxRequestBytes must be 1 to 33554432, but was 33554433");
+        .hasMessage("maxRequestBytes must be 1 byte to 32 MiB, but was 33554433 bytes");
     assertThatThrownBy(() -> builder.maxTxnOps(0))
         .hasMessage("maxTxnOps must be at least 1, but was 0");
   }

@@ -130,7 +130,7 @@ class ConfigFileTest {
       log-outputs: &itself [[*itself]]              | must be a single value
       client-transport-security: secret             | must contain nested keys
       snapshot-count: many                          | '--snapshot-count'
-      client-transport-security: {auto-tls: yes}    | --auto-tls is refused
+      client-transport-security: {auto-tls: yes}    | --auto-tls is not supported
       client-transport-security: {cert-file: a.pem} | --cert-file needs --key-file
       """)
   void rejectsAnInvalidFileAndGivesTheReason(String text, String reason) throws IOException {

@@ -46,7 +46,7 @@ class InvocationTest {
       --auto-compaction-retention=1d             | must be a number of hours or a duration such as 30m, but was 1d
       --auto-compaction-mode=revision --auto-compaction-retention=1h | must be a number of revisions
       --initial-cluster=a=http://a:1,b=http://b:1 | use --members to set their number
-      --initial-cluster-state existing           | --initial-cluster-state is refused
+      --initial-cluster-state existing           | --initial-cluster-state is not supported
       --console-port=65536                       | port must be 0 to 65535
       --console-token=secret                     | --console-token needs --console-port
       --console-port=0 --console-token=secret#   | token must be 1 to 200 characters from
@@ -55,15 +55,15 @@ class InvocationTest {
       --front-port=0                             | --front-port needs --front
       --front=requests --front-port=65536        | --front-port: port must be 0 to 65535
       --front=requests --cert-file=a.pem         | --front=requests does not support TLS
-      --auto-tls                                 | --auto-tls is refused
+      --auto-tls                                 | --auto-tls is not supported
       --max-txn-ops=0                            | --max-txn-ops must be at least 1, but was 0
       --max-request-bytes=-1                     | --max-request-bytes must be at least 1, but was -1
-      --auth-token=jwt,priv-key=secret           | --auth-token=jwt is refused
+      --auth-token=jwt,priv-key=secret           | --auth-token=jwt is not supported
       --auth-token=secret                        | --auth-token must be simple
       --auth-rules=3.6                           | --auth-rules must be 3.5 or 3.7
       --auth-token-ttl=-1                        | --auth-token-ttl must be at least 0, but was -1
       --config-file                              | --config-file needs a value
-      --cert-file=a.pem --cipher-suites=A        | --cipher-suites is refused
+      --cert-file=a.pem --cipher-suites=A        | --cipher-suites is not supported
       --initial-cluster=a=http://a:1,,b=http://b:1, | use --members to set their number
       """)
   void rejectsInvalidFlagsAndGivesTheReason(String arguments, String reason) {
@@ -84,9 +84,9 @@ class InvocationTest {
         .hasMessageContainingAll(
             "unknown flag --one",
             "unknown flag --two",
-            "--auto-tls is refused",
-            "--discovery is refused",
-            "--proxy is refused",
+            "--auto-tls is not supported",
+            "--discovery is not supported",
+            "--proxy is not supported",
             "--snapshot-count",
             "--listen-client-urls takes",
             "--advertise-client-urls takes",
@@ -105,7 +105,7 @@ class InvocationTest {
     invocation.parse().cluster();
 
     assertThat(invocation.warnings())
-        .containsExactly("--max-request-bytes is lowered to 33554432, the companion's maximum");
+        .containsExactly("--max-request-bytes is lowered to 32 MiB, the companion's maximum");
   }
 
   @ParameterizedTest

@@ -30,11 +30,11 @@ class ConsoleFaultsTest {
       quoteCharacter = '"',
       textBlock =
           """
-      kill,             'running':false,   is down,             restart
+      kill,             'running':false,   is down; restart it first,             restart
       pause,            'paused':true,     is already paused,   resume
       isolate,          'isolated':true,   is already isolated, heal
-      delay?millis=200, 'delayMillis':200, is already delayed,  heal
-      slow?millis=150,  'slowMillis':150,  is already slow,     heal
+      delay?millis=200, 'delayMillis':200, is already delayed; heal it first,  heal
+      slow?millis=150,  'slowMillis':150,  is already slow; heal it first,     heal
       """)
   void rejectsOneOfTwoIdenticalConcurrentFaults(
       String fault, String state, String reason, String cure) throws IOException {

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A snapshot of two entries, and three records of one entry each. */
 final class DamagedFilesTest {
   private static final String JOURNAL = "companion-0000000000000003.journal";
+  private static final String RESTORE =
+      "; restore the directory from a backup, or use a new directory";
   private static final String REFUSAL = "cannot use the data directory forgetful: ";
   private static final int RECORD = 33;
 
@@ -78,7 +80,8 @@ final class DamagedFilesTest {
     assertThatThrownBy(() -> new JournaledLedger(disk))
         .hasMessage(
             REFUSAL
-                + "%s is damaged at byte %d: the journal ends with entry %d, but it had 5 entries",
+                + "%s is damaged at byte %d: the journal ends with entry %d, but it had 5 entries"
+                + RESTORE,
             JOURNAL,
             length / RECORD * RECORD,
             2 + length / RECORD);
@@ -134,7 +137,7 @@ final class DamagedFilesTest {
   void aMissingFileIsRefused(String name, String reason) throws IOException {
     closed.delete(name);
 
-    assertThatThrownBy(() -> new JournaledLedger(closed)).hasMessage(REFUSAL + reason);
+    assertThatThrownBy(() -> new JournaledLedger(closed)).hasMessage(REFUSAL + reason + RESTORE);
   }
 
   @Test
@@ -142,16 +145,16 @@ final class DamagedFilesTest {
     closed.put(new JournalSegment(9).name(), new byte[0]);
 
     assertThatThrownBy(() -> new JournaledLedger(closed))
-        .hasMessage(REFUSAL + "entry 6 of the journal is missing");
+        .hasMessage(REFUSAL + "entry 6 of the journal is missing" + RESTORE);
   }
 
   @ParameterizedTest
   @CsvSource({
     "format=3, format=4, 'it has storage format 4, but this version of the companion reads only"
-        + " formats 1 to 3'",
-    "format=3, format=1, companion.properties is damaged",
-    "founders=1, founders=2, companion.properties is damaged",
-    "entries=5, entries=4, companion.properties is damaged"
+        + " formats 1 to 3; use a newer version of the companion'",
+    "format=3, format=1, companion.properties is damaged" + RESTORE,
+    "founders=1, founders=2, companion.properties is damaged" + RESTORE,
+    "entries=5, entries=4, companion.properties is damaged" + RESTORE
   })
   void rejectsAnAlteredIdentityFileOrANewerFormat(String before, String after, String reason)
       throws IOException {

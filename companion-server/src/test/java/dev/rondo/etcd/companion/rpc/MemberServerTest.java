@@ -237,7 +237,9 @@ class MemberServerTest {
           .isInstanceOf(IllegalStateException.class)
           .hasMessage(
               "cannot listen on localhost:%d: %s"
-                  .formatted(other.getLocalPort(), SystemTexts.ADDRESS_IN_USE));
+                      .formatted(other.getLocalPort(), SystemTexts.ADDRESS_IN_USE)
+                  + "; free the port, or choose another address or port (0 means any free "
+                  + "port)");
     } finally {
       loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
     }

@@ -92,7 +92,11 @@ class ProgramLifecycleTest {
                   "--max-wals=1"))
           .contains(
               "--max-wals is ignored",
-              "error: cannot listen on " + address + ": Address already in use");
+              "error: cannot listen on "
+                  + address
+                  + ": Address already in use"
+                  + "; free the port, or choose another address or port (0 means any free "
+                  + "port)");
     }
   }
 

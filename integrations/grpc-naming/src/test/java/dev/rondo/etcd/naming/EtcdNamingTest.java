@@ -128,7 +128,9 @@ class EtcdNamingTest {
 
   @Test
   void callsFailClearlyBeforeTheFirstInstanceAndAfterTheLast() {
-    String none = "the service at \"services/orders/\" in etcd has no instances";
+    String none =
+        "the service at \"services/orders/\" in etcd has no instances"
+            + "; check the service name, and that a server is registered";
     register("orders/v2", other);
     ManagedChannel channel = channel("etcd:///orders");
     assertThat(call(channel).getDescription()).isEqualTo(none);
@@ -162,7 +164,10 @@ class EtcdNamingTest {
     etcd.kv().put("services/orders/no-address", "{\"Op\":0}");
     put("unknown-host", "unknown.invalid:80");
     ManagedChannel channel = channel("etcd:///orders");
-    assertThat(call(channel).getDescription()).endsWith("no instance whose host can be resolved");
+    assertThat(call(channel).getDescription())
+        .endsWith(
+            "no instance whose host can be resolved; check the DNS records of the "
+                + "registered hosts");
 
     put("good", "orders.test:" + one.server.getPort());
 

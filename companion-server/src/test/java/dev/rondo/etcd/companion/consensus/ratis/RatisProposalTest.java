@@ -81,7 +81,7 @@ final class RatisProposalTest {
       assertThatIllegalArgumentException()
           .isThrownBy(
               () -> follower.propose(ByteString.copyFrom(new byte[Consensus.MAX_ENTRY_BYTES + 1])))
-          .withMessage("an entry must have 1 to 34603008 bytes, but had 34603009");
+          .withMessage("an entry must have 1 byte to 33 MiB, but had 34603009 bytes");
       assertThatIllegalArgumentException().isThrownBy(() -> follower.propose(ByteString.EMPTY));
     }
   }
