@@ -34,7 +34,10 @@ public final class ResultLostException extends OutcomeUnknownException {
     super(
         Code.RESULT_LOST,
         new Call(operation, null, 0),
-        what(revision, succeeded) + ", but its result is lost: " + why,
+        what(revision, succeeded)
+            + ", but its result is lost: "
+            + why
+            + ". Read the keys instead of repeating the call",
         cause);
     this.revision = revision.value();
     this.succeeded = succeeded;

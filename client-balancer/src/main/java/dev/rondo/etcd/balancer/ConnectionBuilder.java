@@ -697,7 +697,8 @@ public final class ConnectionBuilder<T> {
     }
     if (endpoints.isEmpty()) {
       throw new IllegalStateException(
-          "a connection needs at least one endpoint, but none was configured");
+          "a connection needs at least one endpoint, but none was configured; call endpoints(...)"
+              + " or discover(...) on the builder");
     }
     return endpoints.get(0).scheme();
   }

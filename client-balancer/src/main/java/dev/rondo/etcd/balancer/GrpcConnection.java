@@ -401,7 +401,11 @@ final class GrpcConnection
       try {
         closeable.close();
       } catch (Exception e) {
-        log.warn("{} could not be closed", closeable, e);
+        log.warn(
+            "{} could not be closed; the client closes its other components. Report this exception"
+                + " as a bug in Rondo",
+            closeable,
+            e);
       }
     }
   }

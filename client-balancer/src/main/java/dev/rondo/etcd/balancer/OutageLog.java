@@ -49,7 +49,10 @@ final class OutageLog {
         && !isConnected
         && (reachability.isOutage() || length.compareTo(MAX_WAIT) > 0)) {
       isOutage = true;
-      log.warn("no endpoint can be reached: {}", reachability.description());
+      log.warn(
+          "no endpoint can be reached: {}. The client keeps trying to connect; check the endpoints,"
+              + " the members and the network",
+          reachability.description());
     }
   }
 }

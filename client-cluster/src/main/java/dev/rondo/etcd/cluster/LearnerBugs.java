@@ -66,7 +66,8 @@ final class LearnerBugs {
     log.warn(
         "cannot confirm that {} votes, because that member or the leader does not respond. If the"
             + " member's peer URLs were updated while it was a learner, this etcd version lists it"
-            + " as a voting member although it does not vote (etcd issue 21694)",
+            + " as a voting member although it does not vote (etcd issue 21694). To confirm the"
+            + " vote, repeat the call when both respond",
         member.name());
   }
 

@@ -223,7 +223,10 @@ public final class Campaign implements AutoCloseable {
     } catch (InterruptedException e) {
       if (!FailureLog.isOnlyStop(e)) {
         FailureLog.warn(
-            log, "the leader's task has failed after an interrupt; the campaign stops", e);
+            log,
+            "the leader's task has failed after an interrupt; the campaign stops. Find out what"
+                + " interrupted the task's thread, and start a new campaign",
+            e);
       }
       throw e;
     } catch (Exception | Error e) {

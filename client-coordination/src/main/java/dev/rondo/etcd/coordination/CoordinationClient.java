@@ -123,7 +123,9 @@ public final class CoordinationClient {
   public CoordinationClient with(Session session) {
     Objects.requireNonNull(session, "session");
     if (!session.isOf(recipes.connection())) {
-      throw new IllegalArgumentException("the session must belong to the same connection");
+      throw new IllegalArgumentException(
+          "the session must belong to the same connection as this client; open the session with"
+              + " this client");
     }
     return new CoordinationClient(recipes.with(recipes.sessions().with(session)), leases);
   }

@@ -126,7 +126,10 @@ public final class Counter {
     }
     long sum = known.number() + addition.change();
     if ((sum < known.number()) != (addition.change() < 0)) {
-      finish(null, new ArithmeticException("the counter would overflow"));
+      finish(
+          null,
+          new ArithmeticException(
+              "the counter would overflow a long; add a smaller amount, or use a new counter"));
       return;
     }
     Bytes value = Codec.int64().encode(sum);

@@ -53,9 +53,11 @@ public final class Election {
   private static final String OPERATION = "election";
 
   static final String CAMPAIGN_FAILED =
-      "an attempt to become the leader has failed; this process campaigns again";
+      "an attempt to become the leader has failed; this process campaigns again. No action is"
+          + " needed unless the exception reports a lasting problem, such as a missing permission";
   static final String TASK_FAILED =
-      "the leader's task has failed; this process resigns and campaigns again";
+      "the leader's task has failed; this process resigns and campaigns again. Correct the task,"
+          + " unless an etcd outage or failover caused the exception";
 
   private final Recipes recipes;
   private final String name;
@@ -124,7 +126,9 @@ public final class Election {
           Code.GUARD_FAILED,
           WriteOutcome.NOT_APPLIED,
           OPERATION,
-          "the leadership was lost before the task ended: " + loss.reason(),
+          "the leadership was lost before the task ended: "
+              + loss.reason()
+              + ". Call lead again to rejoin the election",
           loss.thrown());
     }
   }
@@ -248,8 +252,10 @@ public final class Election {
         && !FailureLog.isOnly(Code.GUARD_FAILED, thrown)) {
       String when =
           isClosed
-              ? "while its campaign was closing"
-              : "after the leadership was lost; this process campaigns again";
+              ? "while its campaign was closing; the campaign closes regardless. Check how the task"
+                  + " cleans up after an interrupt"
+              : "after the leadership was lost; this process campaigns again. Check how the task"
+                  + " cleans up after an interrupt";
       FailureLog.warn(log, "the leader's task has failed " + when, thrown);
     }
   }

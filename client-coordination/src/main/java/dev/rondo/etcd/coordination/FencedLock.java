@@ -206,7 +206,9 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
 
   private HeldLock owned() {
     if (!isLockedByCurrentThread()) {
-      throw new IllegalMonitorStateException("this thread has not locked the lock");
+      throw new IllegalMonitorStateException(
+          "this thread has not locked the lock; call this method only between lock() and unlock(),"
+              + " on the thread that called lock()");
     }
     return Objects.requireNonNull(ownership.get()).held();
   }

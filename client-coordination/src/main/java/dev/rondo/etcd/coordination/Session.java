@@ -326,11 +326,17 @@ public final class Session implements AutoCloseable {
 
   /** Returns the exception for a contender whose session has ended. */
   EtcdException ended(String operation) {
+    String advice =
+        endReason().filter(CLIENT_CLOSED::equals).isPresent()
+            ? ""
+            : ". Try again, with a new session if you passed your own";
     return EtcdException.of(
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
         operation,
-        "the session has ended meanwhile" + endReason().map(reason -> ": " + reason).orElse(""),
+        "the session has ended meanwhile"
+            + endReason().map(reason -> ": " + reason).orElse("")
+            + advice,
         null);
   }
 

@@ -83,7 +83,7 @@ public final class Scan implements Iterable<KeyValue> {
     @Override
     public KeyValue next() {
       if (!hasNext()) {
-        throw new NoSuchElementException("the scan has no more keys");
+        throw new NoSuchElementException("the scan has no more keys; check hasNext() first");
       }
       return page.kvs().get(index++);
     }

@@ -88,7 +88,8 @@ public final class ScanPage {
   public CompletableFuture<ScanPage> next() {
     KeyRange rest = page.rest();
     if (rest == null) {
-      throw new IllegalStateException("next must not be called on the last page of a scan");
+      throw new IllegalStateException(
+          "next must not be called on the last page of a scan; check isLast() first");
     }
     return read(reader, rest, page.revision(), page.nextSize(), options);
   }

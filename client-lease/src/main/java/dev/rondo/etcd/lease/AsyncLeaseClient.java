@@ -195,7 +195,7 @@ public class AsyncLeaseClient {
                     + other
                     + " with a TTL of "
                     + answer.getTTL()
-                    + " s; check the server and any proxy in front of it");
+                    + " s");
           }
           return toGrant(answer.getHeader(), id, answer.getTTL());
         });

@@ -56,7 +56,7 @@ final class BindingRpcs {
    * closed.
    */
   static EtcdException closed() {
-    return failure(Code.CLOSED, "the lease was closed", null);
+    return failure(Code.CLOSED, "the lease was closed; use a new lease", null);
   }
 
   /** Puts the key with this lease, overwriting any existing value. */

@@ -45,7 +45,8 @@ public interface KeptLease extends LeaseHandle {
    */
   default Subscription onNearExpiry(Duration before, Runnable listener) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onNearExpiry");
+        getClass().getName()
+            + " does not implement onNearExpiry; override the method in that class");
   }
 
   /**
@@ -59,7 +60,8 @@ public interface KeptLease extends LeaseHandle {
    * @return a subscription that removes the listener when you close it
    */
   default Subscription onLoss(Consumer<LeaseLoss> listener) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement onLoss");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onLoss; override the method in that class");
   }
 
   /**

@@ -131,7 +131,11 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   void bind(Bytes value, OperationFuture<Void> caller) {
     Bytes before = phase instanceof Wanted wanted ? wanted.confirmedValue() : null;
     Binding binding = new Binding(value, new Bind(caller, before));
-    moveTo(binding).endWait(cancelled("superseded by a later bind of the same key"));
+    moveTo(binding)
+        .endWait(
+            cancelled(
+                "superseded by a later bind of the same key; wait for the result of that bind"
+                    + " instead"));
     backoff.reset();
     setState(BoundKey.State.PENDING, null);
     request(Request.PUT);
@@ -141,7 +145,10 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   void unbind(@Nullable OperationFuture<Void> caller) {
     BindingPhase previous = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
     owner.unbound(status.key()); // first, because a woken caller may list the keys immediately
-    previous.endWait(cancelled("the key was unbound before its put was confirmed"));
+    previous.endWait(
+        cancelled(
+            "the key was unbound before its put was confirmed; bind it again if you still need"
+                + " it"));
     if (isLeaseKept()) {
       request(Request.DELETE);
     } else {

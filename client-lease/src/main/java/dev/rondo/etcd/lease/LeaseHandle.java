@@ -57,7 +57,8 @@ public interface LeaseHandle extends AutoCloseable {
    */
   default Subscription onStateChange(Consumer<LeaseStatus> listener) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onStateChange");
+        getClass().getName()
+            + " does not implement onStateChange; override the method in that class");
   }
 
   /**
@@ -67,7 +68,8 @@ public interface LeaseHandle extends AutoCloseable {
    * this listener.
    */
   default Subscription onRenewal(Consumer<LeaseGrant> listener) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement onRenewal");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onRenewal; override the method in that class");
   }
 
   /**

@@ -43,7 +43,8 @@ public interface SelfHealingLease extends LeaseHandle {
    */
   default Subscription onKeyStateChange(Consumer<BoundKey> listener) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onKeyStateChange");
+        getClass().getName()
+            + " does not implement onKeyStateChange; override the method in that class");
   }
 
   /**

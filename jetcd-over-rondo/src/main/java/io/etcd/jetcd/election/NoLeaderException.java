@@ -6,6 +6,6 @@ public class NoLeaderException extends RuntimeException {
 
   /** Creates an exception. */
   public NoLeaderException() {
-    super("the election has no candidate");
+    super("the election has no candidate; try again later, or use observe to wait for a leader");
   }
 }

@@ -6,6 +6,6 @@ public class NotLeaderException extends RuntimeException {
 
   /** Creates an exception. */
   public NotLeaderException() {
-    super("this leadership has ended");
+    super("this leadership has ended; campaign again to become the leader");
   }
 }

@@ -9,6 +9,9 @@ public class NoSuchLeaseException extends Exception {
 
   /** Creates an exception. */
   public NoSuchLeaseException(long leaseId) {
-    super("lease " + Long.toHexString(leaseId) + " does not exist");
+    super(
+        "lease "
+            + Long.toHexString(leaseId)
+            + " does not exist; it has expired or was revoked, so grant a new one");
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
@@ -113,7 +114,8 @@ final class AuthenticatedSender<R> {
             && before != null
             && TokenRejection.isTokenRejected(before.code())
         ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
-        : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, calls.withReason(late, null));
+        : AttemptFailure.withoutToken(
+            Code.DEADLINE_EXCEEDED, calls.withReasonOr(Advice.TIMEOUT, late, null));
   }
 
   /** Stops waiting for a token, if this call is waiting for one. */

@@ -117,8 +117,15 @@ record CallFailure(
     }
     return failures.tookMostTime() && failures.outcome() != WriteOutcome.UNKNOWN
         ? timedOutAfterFailure()
-        : exception(
-            ended, ended.code(), calls.withReason("timed out after " + timeoutText(), null));
+        : exception(ended, ended.code(), timedOutDetail());
+  }
+
+  /** Leaves out the advice about timeouts if the advice about an unknown outcome will follow. */
+  private String timedOutDetail() {
+    String late = "timed out after " + timeoutText();
+    return failures.outcome() == WriteOutcome.UNKNOWN && ifUnknown != Advice.UnknownOutcome.NONE
+        ? calls.withReason(late, null)
+        : calls.withReasonOr(Advice.TIMEOUT, late, null);
   }
 
   private String timeoutText() {
@@ -177,7 +184,11 @@ record CallFailure(
   private EtcdException notSent() {
     String timeout = timeoutText();
     if (!calls.context().channel().awaitsLeader()) {
-      String detail = calls.withReason("the request could not be sent within " + timeout, null);
+      String detail =
+          calls.withReasonOr(
+              "Call awaitReady first, or use a longer timeout",
+              "the request could not be sent within " + timeout,
+              null);
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
     }
     String detail = "no member reported a leader within " + timeout;
@@ -214,7 +225,9 @@ record CallFailure(
       return exception(
           ended,
           Code.UNAVAILABLE,
-          "the login was not renewed in time: " + detail,
+          "the login was not renewed in time: "
+              + detail
+              + ". If this recurs, compare the members' --auth-token flags and clocks",
           ended.getCause());
     }
     return exception(

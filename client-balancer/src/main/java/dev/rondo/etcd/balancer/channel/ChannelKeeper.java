@@ -101,7 +101,10 @@ final class ChannelKeeper {
       return replace(now, now.read(EndpointBalancer::hasNoEventLoops, false));
     } catch (RuntimeException e) { // for example, from the application's GrpcTuning
       if (!hasWarned.getAndSet(true)) {
-        log.warn("cannot replace the gRPC channel that has failed; the client keeps trying", e);
+        log.warn(
+            "cannot replace the gRPC channel that has failed; the client keeps trying. If the stack"
+                + " trace points to your GrpcTuning code, correct that code",
+            e);
       }
       return now;
     } catch (Error e) { // such as an OutOfMemoryError, which logging would only make worse
@@ -179,8 +182,9 @@ final class ChannelKeeper {
       lock.unlock();
     }
     log.warn(
-        "the gRPC channel has failed or is stuck, and the client is replacing it;"
-            + " reconnecting to all members and resetting their health verdicts");
+        "the gRPC channel has failed or is stuck, and the client is replacing it; reconnecting to"
+            + " all members and resetting their health verdicts. If this recurs, look for an"
+            + " OutOfMemoryError or another exception earlier in the log");
     context.listener().onEvent(new ConnectionEvent.ChannelReplaced());
     next.start();
     gone.shutDown();

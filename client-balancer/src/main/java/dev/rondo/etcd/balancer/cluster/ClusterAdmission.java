@@ -239,7 +239,9 @@ public final class ClusterAdmission {
     }
     if (!isAlone) {
       return mismatch(
-          report, "but the members that the client is connected to belong to a different cluster");
+          report,
+          "but the members that the client is connected to belong to a different cluster; check"
+              + " where the endpoints lead");
     }
     List<? extends Connector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
@@ -360,7 +362,9 @@ public final class ClusterAdmission {
   }
 
   private static Status mismatchWithOtherEndpoints(MemberReport report) {
-    return mismatch(report, "but the other endpoints lead to a different cluster");
+    return mismatch(
+        report,
+        "but the other endpoints lead to a different cluster; check where the endpoints lead");
   }
 
   private static Status mismatch(MemberReport report, String why) {

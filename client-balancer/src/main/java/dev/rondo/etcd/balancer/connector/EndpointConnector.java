@@ -300,7 +300,8 @@ public final class EndpointConnector
     String reason = FailureReason.of(why.status());
     if (lastFailure == null || !FailureReason.of(lastFailure.status()).equals(reason)) {
       log.warn(
-          "cannot connect to {} with the new credentials, so the current connection is kept: {}",
+          "cannot connect to {} with the new credentials, so the current connection is kept: {}."
+              + " Correct the certificates before that connection breaks; the client keeps trying",
           endpoint,
           reason);
     }

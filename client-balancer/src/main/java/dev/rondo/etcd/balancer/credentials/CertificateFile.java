@@ -41,18 +41,27 @@ public final class CertificateFile {
     List<PemBlock> blocks = PemBlock.all(file, content);
     if (blocks.isEmpty() && PemBlock.isDer(content)) {
       return decode(
-          file, content, "is damaged or in another form (trustStore and keyStore read PKCS#12)");
+          file,
+          content,
+          "is damaged or in another form (trustStore and keyStore read PKCS#12). Pass a PKCS#12"
+              + " file to one of those methods, or export the file again");
     }
     List<X509Certificate> certificates = new ArrayList<>();
     for (PemBlock block : blocks) {
       if (LABELS.contains(block.label())) {
         block.requireRealLineEnds(file);
-        certificates.addAll(decode(file, block.content(), "is damaged"));
+        certificates.addAll(
+            decode(file, block.content(), "is damaged. Copy or export the file again"));
       }
     }
     if (certificates.isEmpty()) {
       String found = blocks.isEmpty() ? "none" : "BEGIN " + blocks.get(0).label();
-      throw refused(file, Base64File.matches(content) ? Base64File.REASON : "has " + found, null);
+      throw refused(
+          file,
+          Base64File.matches(content)
+              ? Base64File.REASON
+              : "has " + found + ". Pass the certificate file instead",
+          null);
     }
     return certificates;
   }

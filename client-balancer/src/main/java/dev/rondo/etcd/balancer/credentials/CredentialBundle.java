@@ -150,7 +150,11 @@ public final class CredentialBundle {
     try {
       use(UnderscoreTrustManager.trusting(trusted), identity, needsJdk);
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalArgumentException("the tls settings cannot be used: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "the tls settings cannot be used: "
+              + e.getMessage()
+              + ". Check the certificates and the key that were given to Tls.Builder",
+          e);
     }
   }
 
@@ -202,7 +206,8 @@ public final class CredentialBundle {
     if (isAboutIllegalName(failure.getCause())) {
       return failure.withDescription(
           "No name matching this host can be verified, because the JDK rejects the host name as"
-              + " illegal, for example if it has an underscore");
+              + " illegal, for example if it has an underscore; connect with another name or an IP"
+              + " address");
     }
     if (trust == null || !isAboutClientCertificate(failure.getCause())) {
       return failure;

@@ -103,7 +103,10 @@ public final class CredentialReloader {
   private void warn(Set<String> found) {
     for (String problem : found) {
       if (problems.add(problem)) {
-        log.warn("cannot reload the TLS files; keeping the current ones and retrying: {}", problem);
+        log.warn(
+            "cannot reload the TLS files; keeping the current ones and retrying: {}. The client"
+                + " loads the files once they are valid",
+            problem);
       }
     }
     if (found.isEmpty()) {

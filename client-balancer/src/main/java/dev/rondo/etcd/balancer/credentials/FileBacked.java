@@ -50,7 +50,11 @@ public record FileBacked<T>(
         contents.add(Files.readAllBytes(file));
       } catch (IOException e) {
         throw new IllegalArgumentException(
-            file + " cannot be read: " + e.getClass().getSimpleName(), e);
+            file
+                + " cannot be read: "
+                + e.getClass().getSimpleName()
+                + ". Check the path and the file's permissions",
+            e);
       }
     }
     return contents;

@@ -37,7 +37,11 @@ public final class IdentityFiles {
     }
     if (isSameKind) {
       throw new IllegalArgumentException(
-          "the key in " + keyFile + " does not belong to the certificate in " + chainFile);
+          "the key in "
+              + keyFile
+              + " does not belong to the certificate in "
+              + chainFile
+              + ". Pass a matching certificate and key to identity(...)");
     }
     String kind = certificates.get(0).getPublicKey().getAlgorithm();
     throw new IllegalArgumentException(
@@ -45,7 +49,7 @@ public final class IdentityFiles {
             + keyFile
             + " is damaged or does not match the certificate's key type ("
             + kind
-            + ")");
+            + "). Pass a matching certificate and key to identity(...)");
   }
 
   /**

@@ -49,14 +49,15 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
       if (!LABEL.matcher(label).matches()) {
         throw new IllegalArgumentException(
             file
-                + " must hold whole PEM blocks, but a BEGIN line does not end with a label and -----");
+                + " must hold whole PEM blocks, but a BEGIN line does not end with a label and"
+                + " -----. Copy or export the file again");
       }
       if (matcher.group(3) == null) {
         throw new IllegalArgumentException(
             file
                 + " must hold whole PEM blocks, but a block has no END line (BEGIN "
                 + label
-                + ")");
+                + "). Copy or export the file again");
       }
       String body = matcher.group(2);
       blocks.add(

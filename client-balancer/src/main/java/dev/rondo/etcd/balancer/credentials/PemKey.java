@@ -64,7 +64,9 @@ final class PemKey {
     if (PemBlock.isDer(content)) {
       return "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)";
     }
-    return Base64File.matches(content) ? Base64File.REASON : "has none";
+    return Base64File.matches(content)
+        ? Base64File.REASON
+        : "has none. Pass the key file as the second argument of identity(...)";
   }
 
   private static IllegalArgumentException otherKey(Path file, String label) {
@@ -97,7 +99,8 @@ final class PemKey {
     if (password == null) {
       throw new IllegalArgumentException(
           file
-              + " holds an encrypted key, which needs a password, but none was given to identity(...)");
+              + " holds an encrypted key, which needs a password, but none was given to"
+              + " identity(...). Call identity(chain, key, password)");
     }
     return new PemKey(password.open(each -> decrypt(file, content, each)), null);
   }
@@ -109,7 +112,10 @@ final class PemKey {
         .chars()
         .allMatch(character -> character >= ' ' && character <= '~')) {
       throw new IllegalArgumentException(
-          "the password of " + file + " must contain only printable ASCII characters");
+          "the password of "
+              + file
+              + " must contain only printable ASCII characters. Encrypt the key with another"
+              + " password (openssl pkcs8 -topk8 -v2 aes-256-cbc)");
     }
     Cipher cipher;
     Key key;
@@ -139,7 +145,8 @@ final class PemKey {
       throw new IllegalArgumentException(
           "the key in "
               + file
-              + " cannot be opened with the password that was given to identity(...)");
+              + " cannot be opened with the password that was given to identity(...). Pass the"
+              + " password with which the key was encrypted");
     }
   }
 }

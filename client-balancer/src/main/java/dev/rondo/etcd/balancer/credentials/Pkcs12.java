@@ -52,7 +52,11 @@ public final class Pkcs12 {
       }
       if (keys.size() != 1) {
         throw new IllegalArgumentException(
-            file + " must hold one private key, but has " + keys.size());
+            file
+                + " must hold one private key, but has "
+                + keys.size()
+                + ". Pass a file with only the client's key and its certificate chain to"
+                + " keyStore(...)");
       }
       return identity(file, store, keys.get(0), password);
     } catch (UnrecoverableKeyException e) {
@@ -67,11 +71,16 @@ public final class Pkcs12 {
     Certificate[] chain = store.getCertificateChain(alias);
     if (!(store.getKey(alias, password) instanceof PrivateKey key) || chain == null) {
       throw new IllegalArgumentException(
-          file + " does not hold a private key together with its certificate");
+          file
+              + " does not hold a private key together with its certificate. Pass a file that has"
+              + " both (openssl pkcs12 -export creates one)");
     }
     if (!KeyPairs.belongTogether(key, chain[0].getPublicKey())) {
       throw new IllegalArgumentException(
-          "the key in " + file + " does not belong to its certificate");
+          "the key in "
+              + file
+              + " does not belong to its certificate. Export the file again with the matching key"
+              + " and certificate");
     }
     return new Identity(key, Arrays.stream(chain).map(X509Certificate.class::cast).toList());
   }
@@ -96,10 +105,16 @@ public final class Pkcs12 {
 
   private static IllegalArgumentException wrongPassword(Path file, String builderMethod) {
     return new IllegalArgumentException(
-        file + " cannot be opened with the password that was given to " + builderMethod + "(...)");
+        file
+            + " cannot be opened with the password that was given to "
+            + builderMethod
+            + "(...). Pass the password with which the file was created");
   }
 
   private static IllegalArgumentException damaged(Path file) {
-    return new IllegalArgumentException(file + " is not a PKCS#12 file, or is damaged");
+    return new IllegalArgumentException(
+        file
+            + " is not a PKCS#12 file, or is damaged. Pass PEM files to trust(...) or identity(...)"
+            + " instead, or export the file again");
   }
 }

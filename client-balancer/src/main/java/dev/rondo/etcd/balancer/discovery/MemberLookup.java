@@ -84,7 +84,8 @@ final class MemberLookup {
   static String reason(@Nullable Throwable failure) {
     if (failure instanceof EtcdException known && known.code() == Code.RESPONSE_TOO_LARGE) {
       return "the member list is larger than %s, which indicates a broken server or proxy"
-          .formatted(SizeText.of(ProbeLimits.MAX_RESPONSE_BYTES));
+              .formatted(SizeText.of(ProbeLimits.MAX_RESPONSE_BYTES))
+          + "; check where the endpoints lead";
     }
     return String.valueOf(failure == null ? null : failure.getMessage());
   }

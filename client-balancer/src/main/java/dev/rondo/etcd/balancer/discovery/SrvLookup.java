@@ -24,6 +24,8 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
   static final Duration MIN_TTL = Duration.ofSeconds(5);
   static final Duration MAX_TTL = Duration.ofHours(1);
 
+  private static final String NO_RECORDS_ADVICE = "; check the domain name, or add the records";
+
   /**
    * The result of a lookup.
    *
@@ -84,7 +86,7 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
   private String other() {
     try {
       return dns.srvRecords(srv.otherService()).isEmpty()
-          ? ""
+          ? NO_RECORDS_ADVICE
           : ", but "
               + srv.otherService()
               + " has records; "
@@ -92,7 +94,7 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
                   ? "to use them without TLS, set DnsSrv.Builder.plaintext(true)"
                   : "to use them with TLS, remove DnsSrv.Builder.plaintext(true)");
     } catch (DnsException e) {
-      return "";
+      return NO_RECORDS_ADVICE;
     }
   }
 }

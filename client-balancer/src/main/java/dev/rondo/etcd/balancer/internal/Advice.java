@@ -7,6 +7,10 @@ import dev.rondo.etcd.api.Code;
  * not say what to do.
  */
 public final class Advice {
+  /** The advice for a timeout whose cause the client does not know. */
+  public static final String TIMEOUT =
+      "If this recurs, use a longer timeout, or check the load on etcd and on this process";
+
   private Advice() {}
 
   /**
@@ -82,6 +86,16 @@ public final class Advice {
           case NO_SPACE -> "Compact the history, defragment each member, and disarm the alarm";
           case CORRUPT ->
               "Compare the members' hashes, replace the damaged member, and disarm the alarm";
+          case MALFORMED_RESPONSE ->
+              "If this recurs, check the server and any proxy in front of it";
+          case TOO_MANY_REQUESTS -> "The cluster is overloaded; send fewer requests";
+          case KEY_NOT_FOUND -> "Use ignoreValue and ignoreLease only for a key that exists";
+          case INVALID_AUTH_TOKEN ->
+              "If you supply the token, supply a new one; otherwise compare the members'"
+                  + " --auth-token flags and clocks";
+          case UNHEALTHY, MEMBER_NOT_ENOUGH_STARTED ->
+              "Check that all members are running and can reach each other, and try again";
+          case BAD_LEADER_TRANSFEREE -> "Choose a voting member as the new leader";
           default -> "";
         };
     return advice.isEmpty() ? reason : reason + ". " + advice;

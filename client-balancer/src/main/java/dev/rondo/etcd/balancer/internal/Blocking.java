@@ -47,7 +47,8 @@ public final class Blocking {
       throw abandoned(
           future,
           Code.DEADLINE_EXCEEDED,
-          "the deadline has expired, but gRPC did not end the call: one of its threads may be blocked",
+          "the deadline has expired, but gRPC did not end the call: one of its threads may be"
+              + " blocked. Take a thread dump, and check that no interceptor blocks",
           e);
     } catch (CancellationException e) {
       throw abandoned(future, Code.CANCELLED, "the call was cancelled", e);

@@ -332,12 +332,21 @@ public interface Calls {
   }
 
   /**
+   * Returns {@code timeout} with {@linkplain #withReason its likely cause}, or with {@code advice}
+   * if no cause is known.
+   */
+  default String withReasonOr(String advice, String timeout, @Nullable Throwable lastFailure) {
+    String detail = withReason(timeout, lastFailure);
+    return detail.equals(timeout) ? timeout + ". " + advice : detail;
+  }
+
+  /**
    * Returns the exception for a wait that has timed out. Its message includes {@linkplain
-   * #withReason the likely cause}.
+   * #withReason the likely cause}, or general advice if no cause is known.
    */
   default EtcdException timedOut(
       String operation, WriteOutcome outcome, String timeout, @Nullable Throwable lastFailure) {
-    String detail = withReason(timeout, lastFailure);
+    String detail = withReasonOr(Advice.TIMEOUT, timeout, lastFailure);
     return EtcdException.of(Code.DEADLINE_EXCEEDED, outcome, operation, detail, lastFailure);
   }
 

@@ -13,14 +13,14 @@ public final class MalformedResponse {
 
   /**
    * Returns a {@code MALFORMED_RESPONSE} exception for {@code operation}, with an unknown outcome
-   * and {@code detail} as its reason.
+   * and {@code detail}, followed by advice, as its reason.
    */
   public static EtcdException exception(String operation, String detail) {
     return EtcdException.of(
         Code.MALFORMED_RESPONSE,
         WriteOutcome.UNKNOWN,
         new EtcdException.Call(operation, null, 1),
-        detail,
+        Advice.addTo(detail, Code.MALFORMED_RESPONSE),
         null);
   }
 }

@@ -97,7 +97,7 @@ final class CredentialsReader<T> {
     String reason =
         thrown instanceof InvalidCredentialsException
             ? thrown.getMessage()
-            : "the supplier threw " + thrown.getClass().getName();
+            : "the supplier threw " + thrown.getClass().getName() + "; correct the supplier";
     EtcdException failure =
         EtcdException.of(
             Code.UNAUTHENTICATED,

@@ -321,7 +321,11 @@ public final class Login implements TokenSource {
       isInFlight = false;
     }
     if (shouldReport) {
-      ConnectionLog.get().warn("calls are waiting for valid credentials: {}", failure.getMessage());
+      ConnectionLog.get()
+          .warn(
+              "calls are waiting for valid credentials: {}. The client keeps trying; correct the"
+                  + " credentials unless they are being rotated",
+              failure.getMessage());
     }
     beginIfAwaited();
   }

@@ -49,7 +49,10 @@ final class SecretFile {
       return text;
     } catch (IOException e) {
       throw new InvalidCredentialsException(
-          file + " cannot be read: " + e.getClass().getSimpleName());
+          file
+              + " cannot be read: "
+              + e.getClass().getSimpleName()
+              + ". Check the path and the file's permissions");
     } finally {
       Arrays.fill(buffer, (byte) 0);
     }

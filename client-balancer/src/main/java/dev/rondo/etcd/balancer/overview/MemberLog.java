@@ -102,7 +102,8 @@ final class MemberLog {
           action(now, others),
           summary);
     } else if (isSummary) {
-      log.warn("{} is back{}", who(now), summary);
+      log.warn(
+          "{} is back{}", who(now), summary + ". Look for restarts, packet loss or a slow disk");
     } else {
       log.info("{} is back", who(now));
     }
@@ -151,8 +152,15 @@ final class MemberLog {
         others == Others.SOME_HEALTHY
             ? "Calls go to other members"
             : "No other member is healthy, so calls may time out";
-    return sample.verdict() == MemberVerdict.NOT_CONNECTED
-        ? calls + ", and the client keeps trying to connect"
-        : calls;
+    return calls
+        + switch (sample.verdict()) {
+          case NOT_CONNECTED ->
+              ", and the client keeps trying to connect. Check the member and the network to it";
+          case SILENT -> ". Check the member and the network to it";
+          case NO_QUORUM, ISOLATED ->
+              ". Check the member's disk and its connections to the other members";
+          case STALE -> ". Check this client's network and the load on etcd";
+          default -> ""; // for BEHIND, the reason or the warning about the alarm has the advice
+        };
   }
 }

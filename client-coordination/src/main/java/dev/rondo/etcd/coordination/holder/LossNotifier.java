@@ -216,7 +216,7 @@ public final class LossNotifier {
         FailureLog.warn(
             log,
             "a lock's onLoss listener has thrown an exception, so the work that the lock protects"
-                + " may not have stopped",
+                + " may not have stopped. Correct the listener",
             e);
       } finally {
         finish();

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
@@ -80,7 +81,8 @@ final class BatchedCall<T> extends OperationFuture<T> {
     String detail =
         "the timeout of "
             + DurationText.of(calls().settings().callersTimeout())
-            + " expired while the call waited for a batch";
+            + " expired while the call waited for a batch. "
+            + Advice.TIMEOUT;
     fail(
         EtcdException.of(
             Code.DEADLINE_EXCEEDED, WriteOutcome.NOT_APPLIED, operation(), detail, null));

@@ -71,7 +71,9 @@ final class BulkProgress {
     stop(
         notApplied(
             Code.INVALID_ARGUMENT,
-            "iterating over the input threw " + thrown.getClass().getName(),
+            "iterating over the input threw "
+                + thrown.getClass().getName()
+                + "; see this exception's causes",
             thrown));
   }
 

@@ -133,7 +133,8 @@ public interface KeyCache extends AutoCloseable {
    * reloading.
    */
   default Duration staleness() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement staleness; override the method in that class");
   }
 
   /**
@@ -143,7 +144,8 @@ public interface KeyCache extends AutoCloseable {
    */
   default Subscription onStateChange(Consumer<CacheState> listener) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onStateChange");
+        getClass().getName()
+            + " does not implement onStateChange; override the method in that class");
   }
 
   /**
@@ -159,7 +161,8 @@ public interface KeyCache extends AutoCloseable {
    */
   default Optional<EtcdException> lastFailure() {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement lastFailure");
+        getClass().getName()
+            + " does not implement lastFailure; override the method in that class");
   }
 
   /**
@@ -174,7 +177,8 @@ public interface KeyCache extends AutoCloseable {
    */
   default Optional<CacheEndedException> endException() {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement endException");
+        getClass().getName()
+            + " does not implement endException; override the method in that class");
   }
 
   /**

@@ -43,7 +43,8 @@ public interface Watch extends AutoCloseable {
    * {@code NONE} while you iterate over those pages.
    */
   default ResponseHeader header() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement header");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement header; override the method in that class");
   }
 
   /** Returns the current state of the watch. */
@@ -61,7 +62,8 @@ public interface Watch extends AutoCloseable {
    * the network or waiting for the application.
    */
   default Duration staleness() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement staleness; override the method in that class");
   }
 
   /**
@@ -73,7 +75,8 @@ public interface Watch extends AutoCloseable {
    */
   default Subscription onStateChange(Consumer<WatchState> listener) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onStateChange");
+        getClass().getName()
+            + " does not implement onStateChange; override the method in that class");
   }
 
   /**

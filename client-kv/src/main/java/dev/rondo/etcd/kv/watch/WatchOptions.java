@@ -48,7 +48,8 @@ public final class WatchOptions {
     options.accept(chosen);
     if (!chosen.hasPuts && !chosen.hasDeletes) {
       throw new IllegalArgumentException(
-          "a watch must deliver writes or deletions, but noPuts and noDeletes were both called");
+          "a watch must deliver writes or deletions, but noPuts and noDeletes were both called;"
+              + " remove one of the two calls");
     }
     return chosen;
   }

@@ -36,7 +36,7 @@ public record Guards(List<Compare> compares, AtomicBoolean hasFailed) {
         WriteOutcome.NOT_APPLIED,
         operation,
         "a guard of the client does not hold: a condition of guardedBy(...) is false, or the lock"
-            + " or leadership has been lost",
+            + " or leadership has been lost. Stop the work that depends on the guard",
         null);
   }
 }

@@ -142,7 +142,8 @@ final class WriteOperation<T> extends OperationFuture<T> {
             step.completeExceptionally(
                 notApplied(
                     Code.DEADLINE_EXCEEDED,
-                    calls.withReason(
+                    calls.withReasonOr(
+                        Advice.TIMEOUT,
                         reason + " for " + DurationText.of(calls.settings().callersTimeout()),
                         null)));
     deadline.unlessDone(step, timeOut);

@@ -61,7 +61,7 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
         OPERATION,
-        "requested lease not found",
+        "requested lease not found. The lease has expired or was revoked; grant a new one",
         null);
   }
 

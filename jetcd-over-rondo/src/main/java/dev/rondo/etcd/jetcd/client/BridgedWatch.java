@@ -33,7 +33,8 @@ final class BridgedWatch implements Watch {
     if (option.withRequireLeader() && !hasWarned.getAndSet(true)) {
       log.warn(
           "withRequireLeader has no effect over Rondo: if a watch's member has no leader, the watch"
-              + " fails over and resumes instead of calling onError");
+              + " fails over and resumes instead of calling onError. Remove the option, and do not"
+              + " rely on onError to detect a missing leader");
     }
     BridgedWatcher watcher =
         new BridgedWatcher(watchers, option, namespace, requireNonNull(listener, "listener"));

@@ -18,7 +18,7 @@ final class Callbacks {
     try {
       callback.run();
     } catch (Throwable e) {
-      log.warn("a listener failed", e);
+      log.warn("a listener failed; correct the listener or observer that the stack trace shows", e);
     }
   }
 }

@@ -100,7 +100,9 @@ final class KeepAlive implements CloseableClient {
    */
   private void timedOut(@Nullable EtcdException reason) {
     String detail =
-        "the lease was not renewed in time" + (reason == null ? "" : ": " + reason.reason());
+        "the lease was not renewed in time"
+            + (reason == null ? "" : ": " + reason.reason())
+            + ". Renewals have stopped; grant a new lease if this one has expired";
     Throwable failure =
         FailureStyle.forListener(
             EtcdException.of(

@@ -49,7 +49,10 @@ final class UnusedSettings {
     ClientBuilder defaults = Client.builder();
     for (Unused setting : UNUSED) {
       if (!Objects.equals(setting.value.apply(builder), setting.value.apply(defaults))) {
-        log.warn("{} has no effect over Rondo: {}", setting.name, setting.instead);
+        log.warn(
+            "{} has no effect over Rondo: {}. You can remove the setting",
+            setting.name,
+            setting.instead);
       }
     }
     if (!BuilderSettings.hasLogin(builder)

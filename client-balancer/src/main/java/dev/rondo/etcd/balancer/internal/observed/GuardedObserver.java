@@ -54,7 +54,11 @@ final class GuardedObserver implements CallObserver {
     if (hasWarned.getAndSet(true)) {
       log.debug("the observer {} failed again", name, failure);
     } else {
-      log.warn("the observer {} failed; further failures are logged at DEBUG", name, failure);
+      log.warn(
+          "the observer {} failed; further failures are logged at DEBUG. Calls are not affected;"
+              + " correct the observer",
+          name,
+          failure);
     }
   }
 

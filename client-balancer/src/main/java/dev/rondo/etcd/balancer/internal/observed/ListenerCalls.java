@@ -23,7 +23,8 @@ public final class ListenerCalls {
       call.run();
     } catch (Throwable e) { // also errors, as for a listener that gets a whole batch
       log.warn(
-          "skipping {} of revision {}, because a listener threw an exception for it",
+          "skipping {} of revision {}, because a listener threw an exception for it. It is not"
+              + " delivered again; correct the listener, or catch the exception there",
           element,
           revision,
           e);

@@ -84,7 +84,11 @@ public final class SerialExecutor implements Executor {
     try {
       task.run();
     } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
-      log.warn("{} failed", name, e);
+      log.warn(
+          "{} failed; correct the cause that the stack trace shows, or report a bug if the cause is"
+              + " in Rondo",
+          name,
+          e);
     }
   }
 }

@@ -46,7 +46,11 @@ public final class Timer {
   /** Logs a failure. Never throws, because an exception would stop a periodic timer permanently. */
   private static void report(Throwable failure) {
     try {
-      log.warn("a timer failed: the client could not start or run a scheduled task", failure);
+      log.warn(
+          "a timer failed: the client could not start or run a scheduled task. Check the stack"
+              + " trace for a lack of memory or threads, or for an executor of yours; otherwise"
+              + " report a bug in Rondo",
+          failure);
     } catch (RuntimeException | Error e) {
       // If the heap is full, logging fails too.
     }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -189,14 +190,21 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     if (!lists.isLoaded()
         && !context.await(statuses, () -> status().state() != State.LOADING, left)) {
       String late = codec.explain("not loaded within " + DurationText.of(timeout));
-      throw context.waitFailed(OPERATION, WriteOutcome.NOT_APPLIED, late, lastFailure());
+      throw context.waitFailed(
+          OPERATION, WriteOutcome.NOT_APPLIED, late, lastFailure(), Advice.TIMEOUT);
     }
     checkReadable();
   }
 
   @Override
   public void close() {
-    end(EtcdException.of(Code.CLOSED, WriteOutcome.NOT_APPLIED, OPERATION, "it was closed", null));
+    end(
+        EtcdException.of(
+            Code.CLOSED,
+            WriteOutcome.NOT_APPLIED,
+            OPERATION,
+            "it was closed; open a new directory",
+            null));
   }
 
   private void end(EtcdException reason) {

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -271,14 +272,16 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
           OPERATION,
           WriteOutcome.UNKNOWN,
           "not registered within " + DurationText.of(timeout) + reason,
-          status().failure());
+          status().failure(),
+          reason.isEmpty() ? Advice.TIMEOUT : "Give each instance its own id");
     }
     if (isIn(State.LEAVING, State.LEFT, State.CLOSED)) {
       throw EtcdException.of(
           Code.CLOSED,
           WriteOutcome.UNKNOWN,
           OPERATION,
-          "the instance is leaving or has left, or the connection was closed",
+          "the instance is leaving or has left, or the connection was closed; register it again on"
+              + " an open client",
           null);
     }
   }
@@ -291,7 +294,8 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
     if (status.state() != State.LEFT) {
       log.warn(
           "an instance may still be listed until its lease expires, because etcd had not confirmed"
-              + " its removal when close() returned: {}, {}",
+              + " its removal when close() returned: {}, {}. No action is needed if etcd was"
+              + " unreachable; otherwise close registrations before you close the client",
           KeyRange.key(key),
           status);
     }

@@ -67,9 +67,16 @@ public record RegistryContext<T>(
     return done.isDone();
   }
 
-  /** Returns the exception for an {@link #await} that has returned false. */
+  /**
+   * Returns the exception for an {@link #await} that has returned false. The message ends with the
+   * likely cause, or with {@code advice} if no cause is known.
+   */
   EtcdException waitFailed(
-      String operation, WriteOutcome outcome, String detail, Optional<EtcdException> lastFailure) {
+      String operation,
+      WriteOutcome outcome,
+      String detail,
+      Optional<EtcdException> lastFailure,
+      String advice) {
     if (Thread.currentThread().isInterrupted()) {
       return EtcdException.of(Code.CANCELLED, outcome, operation, "interrupted", null);
     }
@@ -79,7 +86,7 @@ public record RegistryContext<T>(
         Code.DEADLINE_EXCEEDED,
         outcome,
         operation,
-        detail + reason.map(": "::concat).orElse(""),
+        detail + reason.map(": "::concat).orElse(". " + advice),
         lastFailure.orElse(null));
   }
 }

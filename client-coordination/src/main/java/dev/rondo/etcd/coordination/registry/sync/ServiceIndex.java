@@ -88,11 +88,15 @@ final class ServiceIndex<T> {
       instances.put(key.id(), kv.value(codec), kv.lease());
     } catch (DecodingException e) {
       skip(instances, key);
-      log.warn("skipping an entry of the registry: {}", e.reason());
+      log.warn(
+          "skipping an entry of the registry: {}. Correct or delete the entry, or correct the"
+              + " codec",
+          e.reason());
     } catch (Error e) { // such as a parser's stack overflow; must not affect other entries
       skip(instances, key);
       log.warn(
-          "skipping an entry of the registry: the codec threw {} for {}",
+          "skipping an entry of the registry: the codec threw {} for {}. Correct or delete the"
+              + " entry, or correct the codec",
           e.getClass().getName(),
           KeyRange.key(kv.key()));
     }

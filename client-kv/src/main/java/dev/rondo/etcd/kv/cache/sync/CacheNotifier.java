@@ -113,7 +113,7 @@ final class CacheNotifier implements CacheSubscription {
     TreeSnapshot first = start;
     if (first != null) {
       start = null;
-      call(() -> listener.onStart(first), () -> "");
+      call(() -> listener.onStart(first), () -> "; correct the listener");
     }
     for (Optional<CacheBatch> next = next(); next.isPresent(); next = next()) {
       CacheBatch batch = next.get();
@@ -161,7 +161,8 @@ final class CacheNotifier implements CacheSubscription {
   }
 
   void failed(EtcdException failure) {
-    callbacks.execute(() -> call(() -> listener.onFailure(failure), () -> ""));
+    callbacks.execute(
+        () -> call(() -> listener.onFailure(failure), () -> "; correct the listener"));
   }
 
   /**
@@ -172,7 +173,7 @@ final class CacheNotifier implements CacheSubscription {
    */
   CompletableFuture<Boolean> end(CacheEnd reason) {
     CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
-    Runnable onEnd = () -> call(() -> listener.onEnd(reason), () -> "");
+    Runnable onEnd = () -> call(() -> listener.onEnd(reason), () -> "; correct the listener");
     callbacks.execute(() -> isHandled.complete(!isClosed && !DefaultEndHandler.isReachedBy(onEnd)));
     return isHandled;
   }
@@ -197,7 +198,10 @@ final class CacheNotifier implements CacheSubscription {
     try {
       listener.onError(thrown);
     } catch (Throwable e) {
-      log.warn("a cache listener threw another exception in onError", e);
+      log.warn(
+          "a cache listener threw another exception in onError; correct the listener's onError"
+              + " method",
+          e);
     }
   }
 

@@ -196,7 +196,11 @@ public final class WatchedKeyCache implements KeyCache {
     }
     if (contents.isTerminated()) {
       return EtcdException.of(
-          Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "the cache has been closed", null);
+          Code.CLOSED,
+          WriteOutcome.NOT_APPLIED,
+          "cache",
+          "the cache has been closed; open a new cache",
+          null);
     }
     EtcdException last = lastFailure().orElse(null);
     String detail =

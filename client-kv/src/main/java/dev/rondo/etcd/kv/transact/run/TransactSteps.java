@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
@@ -169,13 +170,18 @@ final class TransactSteps {
     String detail =
         "the transaction was not committed within %s, after %s conflicts"
             .formatted(DurationText.of(calls.settings().timeout()), conflicts);
+    String advice =
+        conflicts.get() > 0
+            ? "Reduce the contention for its keys, or use a longer timeout"
+            : Advice.TIMEOUT;
     if (isQueued) {
+      advice = "Start fewer transactions at a time, or use a longer timeout";
       detail +=
           ": it waited for a thread (each executor runs at most "
               + RunQueue.MAX_RUNS
               + " asynchronous transactions at a time)";
     }
-    return calls.timedOut(OPERATION, WriteOutcome.NOT_APPLIED, detail, null);
+    return notApplied(Code.DEADLINE_EXCEEDED, calls.withReasonOr(advice, detail, null));
   }
 
   static EtcdException notApplied(Code code, String detail) {

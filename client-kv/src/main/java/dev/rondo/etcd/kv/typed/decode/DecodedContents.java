@@ -87,7 +87,7 @@ public final class DecodedContents<T> implements CacheMirror {
     } catch (DecodingException e) {
       log.warn(
           "a typed cache ignores an undecodable value, and keeps the key's last good value if there"
-              + " is one: {}",
+              + " is one: {}. Correct the stored entry or the codec",
           e.reason());
       // Keep the last good value only if the key has not been deleted and created again. A
       // difference batch hides such a deletion, so compare the create revisions.

@@ -120,7 +120,9 @@ public record TypedKeys<T>(
     return transaction -> {
       Optional<KeyValue> stored = transaction.get(whole);
       T value =
-          Objects.requireNonNull(change.apply(stored.map(this::decode)), "change returned null");
+          Objects.requireNonNull(
+              change.apply(stored.map(this::decode)),
+              "change returned null; the function passed to update must return the new value");
       transaction.put(whole, encode(value), stored.map(KeyValue::lease).orElse(LeaseId.NONE));
       return value;
     };

@@ -52,7 +52,10 @@ public final class TypedWatchListener<T> implements WatchListener {
   }
 
   private void skip(DecodingException failure) {
-    log.warn("a typed watch skips a change that it cannot decode: {}", failure.reason());
+    log.warn(
+        "a typed watch skips a change that it cannot decode: {}. Correct the stored entry or the"
+            + " codec",
+        failure.reason());
     delivery.undecodable(failure);
   }
 

@@ -41,7 +41,11 @@ final class BufferedWatchIterator implements WatchIterator {
 
   @Override
   public WatchBatch next() {
-    return next(FOREVER).orElseThrow(() -> new NoSuchElementException("the watch was closed"));
+    return next(FOREVER)
+        .orElseThrow(
+            () ->
+                new NoSuchElementException(
+                    "the watch was closed; check hasNext() before you call next()"));
   }
 
   @Override

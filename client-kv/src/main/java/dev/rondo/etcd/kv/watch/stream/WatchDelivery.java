@@ -157,7 +157,7 @@ final class WatchDelivery {
         reportUnhandled(reason);
       }
     } catch (Throwable e) {
-      log.warn("the listener of a watch failed", e);
+      log.warn("the listener of a watch failed in onEnd; correct that method", e);
       to.onError(e);
     }
   }

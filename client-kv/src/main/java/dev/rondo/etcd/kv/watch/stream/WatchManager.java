@@ -181,7 +181,8 @@ final class WatchManager implements AutoCloseable {
     if (!isLoginLogged) {
       isLoginLogged = true;
       log.warn(
-          "watches and caches get no changes until the credentials are accepted: {}",
+          "watches and caches get no changes until the credentials are accepted: {}. Correct the"
+              + " credentials; the watches and caches then resume by themselves",
           failure.reason());
     }
   }
@@ -214,7 +215,8 @@ final class WatchManager implements AutoCloseable {
   /** Moves a watch that has received an invalid event to a separate stream. */
   void malformed(WatchStream stream, ResumableWatch watch, EtcdException failure) {
     log.warn(
-        "invalid event from {}, moving its watch to another stream: {}",
+        "invalid event from {}, moving its watch to another stream: {}. The watch resumes by"
+            + " itself",
         stream.where(),
         failure.getMessage());
     avoid(stream);
@@ -228,7 +230,8 @@ final class WatchManager implements AutoCloseable {
    */
   void malformed(WatchStream stream, EtcdException failure) {
     log.warn(
-        "invalid response from {}, moving its watches to another stream: {}",
+        "invalid response from {}, moving its watches to another stream: {}. The watches resume by"
+            + " themselves",
         stream.where(),
         failure.getMessage());
     end(stream, failure);
@@ -303,7 +306,8 @@ final class WatchManager implements AutoCloseable {
     log.warn(
         "the store was replaced, for example by a restore from a backup, and is at revision {};"
             + " caches and watches with resyncWhenCompacted() read their ranges again, and other"
-            + " watches end",
+            + " watches end. Unless you have restored a backup, check whether etcd has lost its"
+            + " data or the endpoints lead to another cluster",
         now.revision());
     List.copyOf(watches).forEach(watch -> watch.storeReplaced(now));
   }

@@ -401,7 +401,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   private EtcdException malformed(String detail) {
-    return failure(Code.MALFORMED_RESPONSE, detail);
+    return failure(Code.MALFORMED_RESPONSE, Advice.addTo(detail, Code.MALFORMED_RESPONSE));
   }
 
   private void createResponseReceived(WatchResponse response) {
