@@ -206,7 +206,9 @@ class EndpointTest extends ParserContract {
   @Test
   void buildRejectsMissingEndpointsAndTlsSettingsForPlaintextEndpoints() {
     assertThatThrownBy(() -> Connection.builder().build())
-        .hasMessage("a connection needs at least one endpoint, but none was configured");
+        .hasMessage(
+            "a connection needs at least one endpoint, but none was configured"
+                + "; call endpoints(...) or discover(...) on the builder");
     assertThatThrownBy(() -> Connection.builder().endpoints("http://a:1").tls(Tls.system()).build())
         .hasMessage(
             "TLS settings need https or unixs endpoints, but the builder was given http://a:1");

@@ -158,7 +158,8 @@ class KeyFormsTest {
           .hasMessage(
               "the key in "
                   + key
-                  + " cannot be opened with the password that was given to identity(...)")
+                  + " cannot be opened with the password that was given to identity(...)"
+                  + ". Pass the password with which the key was encrypted")
           .hasNoCause();
     }
   }
@@ -173,10 +174,16 @@ class KeyFormsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             key
-                + " holds an encrypted key, which needs a password, but none was given to identity(...)");
+                + " holds an encrypted key, which needs a password, but none was given to identity(...)"
+                + ". Call identity(chain, key, password)");
     assertThatThrownBy(() -> Tls.builder().identity(certificate, key, "\u00e4".toCharArray()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the password of " + key + " must contain only printable ASCII characters");
+        .hasMessage(
+            "the password of "
+                + key
+                + " must contain only printable ASCII characters"
+                + ". Encrypt the key with another password"
+                + " (openssl pkcs8 -topk8 -v2 aes-256-cbc)");
   }
 
   @Test
@@ -275,7 +282,9 @@ class KeyFormsTest {
     assertThatThrownBy(() -> Tls.builder().trust(cut))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            cut + " must hold whole PEM blocks, but a block has no END line (BEGIN CERTIFICATE)");
+            cut
+                + " must hold whole PEM blocks, but a block has no END line (BEGIN CERTIFICATE)"
+                + ". Copy or export the file again");
   }
 
   @Test
@@ -287,14 +296,24 @@ class KeyFormsTest {
 
     assertThatThrownBy(() -> Tls.builder().identity(certificate, rsa))
         .hasMessage(
-            "the key in " + rsa + " is damaged or does not match the certificate's key type (EC)");
+            "the key in "
+                + rsa
+                + " is damaged or does not match the certificate's key type (EC)"
+                + ". Pass a matching certificate and key to identity(...)");
     assertThatThrownBy(() -> Tls.builder().identity(openSsl.certificate(rsa), key))
         .hasMessage(
-            "the key in " + key + " is damaged or does not match the certificate's key type (RSA)");
+            "the key in "
+                + key
+                + " is damaged or does not match the certificate's key type (RSA)"
+                + ". Pass a matching certificate and key to identity(...)");
     assertThatThrownBy(() -> Tls.builder().identity(certificate, otherCurve))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "the key in " + otherCurve + " does not belong to the certificate in " + certificate);
+            "the key in "
+                + otherCurve
+                + " does not belong to the certificate in "
+                + certificate
+                + ". Pass a matching certificate and key to identity(...)");
   }
 
   @Test
@@ -357,7 +376,11 @@ class KeyFormsTest {
       connection.awaitReady(PATIENCE);
     }
     assertThatThrownBy(() -> Tls.builder().keyStore(store, PASSWORD))
-        .hasMessage(store + " must hold one private key, but has 0");
+        .hasMessage(
+            store
+                + " must hold one private key, but has 0"
+                + ". Pass a file with only the client's key and its certificate chain to"
+                + " keyStore(...)");
   }
 
   @Test
@@ -369,22 +392,35 @@ class KeyFormsTest {
 
     assertThatThrownBy(() -> Tls.builder().keyStore(store, wrong))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(store + " cannot be opened with the password that was given to keyStore(...)")
+        .hasMessage(
+            store
+                + " cannot be opened with the password that was given to keyStore(...)"
+                + ". Pass the password with which the file was created")
         .hasNoCause();
     assertThatThrownBy(() -> Tls.builder().trustStore(store, wrong))
         .hasMessage(
-            store + " cannot be opened with the password that was given to trustStore(...)");
+            store
+                + " cannot be opened with the password that was given to trustStore(...)"
+                + ". Pass the password with which the file was created");
     assertThatThrownBy(() -> Tls.builder().trustStore(store, PASSWORD))
         .hasMessage(
             store
                 + " must hold certificates that are marked as trusted, but has none (keytool"
                 + " -importcert marks them)");
     assertThatThrownBy(() -> Tls.builder().keyStore(certificate, PASSWORD))
-        .hasMessage(certificate + " is not a PKCS#12 file, or is damaged");
+        .hasMessage(
+            certificate
+                + " is not a PKCS#12 file, or is damaged"
+                + ". Pass PEM files to trust(...) or identity(...) instead, or export the"
+                + " file again");
     byte[] half = Files.readAllBytes(store);
     Path cut = Files.write(folder.resolve("cut.p12"), Arrays.copyOf(half, half.length / 2));
     assertThatThrownBy(() -> Tls.builder().keyStore(cut, PASSWORD))
-        .hasMessage(cut + " is not a PKCS#12 file, or is damaged");
+        .hasMessage(
+            cut
+                + " is not a PKCS#12 file, or is damaged"
+                + ". Pass PEM files to trust(...) or identity(...) instead, or export the"
+                + " file again");
   }
 
   @Test

@@ -203,7 +203,8 @@ class MemberIdentificationTest {
                           assertThat(failure.reason())
                               .isEqualTo(
                                   "etcdserver: cluster ID mismatch (a member of cluster abcd answers"
-                                      + " there, but the other endpoints lead to a different cluster)");
+                                      + " there, but the other endpoints lead to a different"
+                                      + " cluster; check where the endpoints lead)");
                         }));
     for (int i = 0; i < 6; i++) {
       Blocking.await(put(Calls.over(made)));

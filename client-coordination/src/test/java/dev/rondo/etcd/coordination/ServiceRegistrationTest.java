@@ -185,7 +185,7 @@ class ServiceRegistrationTest extends TwoProcesses {
       assertThat(later.status().state()).isEqualTo(State.REGISTERED);
       assertThat(earlier.status().state()).isEqualTo(State.TAKEN);
       assertThatThrownBy(() -> earlier.awaitRegistered(MOMENT))
-          .hasMessageEndingWith("another instance has the same id");
+          .hasMessageEndingWith("another instance has the same id. Give each instance its own id");
     }
 
     earlier.awaitRegistered(ofSeconds(1));

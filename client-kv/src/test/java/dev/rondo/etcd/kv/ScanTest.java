@@ -220,7 +220,7 @@ class ScanTest {
     assertThat(second.revision()).isEqualTo(first.revision());
     assertThatThrownBy(second::next)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("next must not be called on the last page of a scan");
+        .hasMessage("next must not be called on the last page of a scan; check isLast() first");
   }
 
   @Test

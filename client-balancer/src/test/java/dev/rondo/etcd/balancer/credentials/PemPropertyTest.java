@@ -116,7 +116,8 @@ class PemPropertyTest extends ParserContract {
 
     assertThatThrownBy(() -> PemKey.read(FILE, text.getBytes(UTF_8), null))
         .hasMessage(
-            "key.pem must hold whole PEM blocks, but a BEGIN line does not end with a label and -----");
+            "key.pem must hold whole PEM blocks, but a BEGIN line does not end with a label"
+                + " and -----. Copy or export the file again");
   }
 
   private static KeyPair keyPair(String algorithm, int bits) {

@@ -229,7 +229,8 @@ class SavedCertificatesTest {
   void plainTextIsNotMistakenForBase64(String text) throws IOException {
     Path other = Files.writeString(file("text"), text);
 
-    assertThatThrownBy(() -> Tls.builder().trust(other)).hasMessageEndingWith("but has none");
+    assertThatThrownBy(() -> Tls.builder().trust(other))
+        .hasMessageEndingWith("but has none" + ". Pass the certificate file instead");
   }
 
   @ParameterizedTest
@@ -273,6 +274,8 @@ class SavedCertificatesTest {
   @ValueSource(strings = {"sesame \n", "\"sesame\"", "SESAME\n"})
   void spacesQuotesAndCaseArePartOfAPassword(String saved) {
     assertThatThrownBy(() -> Tls.builder().keyStore(file("own.p12"), saved.toCharArray()))
-        .hasMessageEndingWith("cannot be opened with the password that was given to keyStore(...)");
+        .hasMessageEndingWith(
+            "cannot be opened with the password that was given to keyStore(...)"
+                + ". Pass the password with which the file was created");
   }
 }

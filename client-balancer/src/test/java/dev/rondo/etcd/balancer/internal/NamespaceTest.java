@@ -147,7 +147,8 @@ class NamespaceTest {
               EtcdException.class,
               failure -> assertThat(failure.code()).isEqualTo(Code.MALFORMED_RESPONSE))
           .hasMessage(
-              "get: the response has a key outside of the namespace [no endpoint, attempts 1]");
+              "get: the response has a key outside of the namespace. If this recurs, check the"
+                  + " server and any proxy in front of it [no endpoint, attempts 1]");
     }
   }
 

@@ -84,7 +84,8 @@ class RotatingCredentialsTest {
   void aFileThatCannotBeUsedIsRefusedByTheBuilder() throws IOException {
     Path file = folder.resolve("secret");
 
-    assertRefused(file, "cannot be read: NoSuchFileException");
+    assertRefused(
+        file, "cannot be read: NoSuchFileException. Check the path and the file's permissions");
     assertRefused(Files.writeString(file, "\r\n"), "is empty");
     assertRefused(Files.write(file, new byte[] {-1}), "is not UTF-8");
     assertRefused(Files.write(file, new byte[] {'a', 0, 'b', 0}), "is not UTF-8");

@@ -39,10 +39,16 @@ class TlsSettingsTest {
 
     assertThatThrownBy(() -> Tls.builder().trust(missing))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(missing + " cannot be read: NoSuchFileException");
+        .hasMessage(
+            missing
+                + " cannot be read: NoSuchFileException"
+                + ". Check the path and the file's permissions");
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), missing))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(missing + " cannot be read: NoSuchFileException");
+        .hasMessage(
+            missing
+                + " cannot be read: NoSuchFileException"
+                + ". Check the path and the file's permissions");
   }
 
   @ParameterizedTest
@@ -66,7 +72,10 @@ class TlsSettingsTest {
 
     assertThatThrownBy(() -> Tls.builder().trust(file))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(file + " must hold certificates in PEM, DER or PKCS#7 form, but is damaged");
+        .hasMessage(
+            file
+                + " must hold certificates in PEM, DER or PKCS#7 form, but is damaged"
+                + ". Copy or export the file again");
   }
 
   @Test
@@ -79,7 +88,8 @@ class TlsSettingsTest {
             "the key in "
                 + other
                 + " does not belong to the certificate in "
-                + client.certificate());
+                + client.certificate()
+                + ". Pass a matching certificate and key to identity(...)");
   }
 
   @Test
@@ -90,7 +100,10 @@ class TlsSettingsTest {
             client.key() + " must hold certificates in PEM, DER or PKCS#7 form, but ");
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), client.certificate()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(client.certificate() + " must hold a private key in PEM form, but has none");
+        .hasMessage(
+            client.certificate()
+                + " must hold a private key in PEM form, but has none"
+                + ". Pass the key file as the second argument of identity(...)");
   }
 
   @ParameterizedTest
@@ -101,7 +114,10 @@ class TlsSettingsTest {
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), key))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "the key in " + key + " is damaged or does not match the certificate's key type (EC)")
+            "the key in "
+                + key
+                + " is damaged or does not match the certificate's key type (EC)"
+                + ". Pass a matching certificate and key to identity(...)")
         .hasNoCause();
   }
 
@@ -112,7 +128,10 @@ class TlsSettingsTest {
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), key))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "the key in " + key + " is damaged or does not match the certificate's key type (EC)")
+            "the key in "
+                + key
+                + " is damaged or does not match the certificate's key type (EC)"
+                + ". Pass a matching certificate and key to identity(...)")
         .hasNoCause();
   }
 

@@ -425,6 +425,8 @@ class TypedKvTest {
     assertThatThrownBy(() -> kv.typed("", CODEC)).hasMessageStartingWith("prefix must");
     assertThatThrownBy(() -> stock.get("")).hasMessageStartingWith("key must");
     assertThatThrownBy(() -> stock.page(0)).hasMessageStartingWith("limit must");
-    assertThatThrownBy(() -> stock.update("a", old -> null)).hasMessage("change returned null");
+    assertThatThrownBy(() -> stock.update("a", old -> null))
+        .hasMessage(
+            "change returned null; the function passed to update must return the new value");
   }
 }

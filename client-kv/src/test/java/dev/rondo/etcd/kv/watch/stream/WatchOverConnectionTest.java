@@ -350,7 +350,7 @@ class WatchOverConnectionTest {
     assertThat(result.get()).isFalse();
     assertThatThrownBy(changes::next)
         .isInstanceOf(NoSuchElementException.class)
-        .hasMessage("the watch was closed");
+        .hasMessage("the watch was closed; check hasNext() before you call next()");
   }
 
   @Test
