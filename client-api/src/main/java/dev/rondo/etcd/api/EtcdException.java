@@ -66,7 +66,9 @@ public class EtcdException extends RuntimeException {
 
   /**
    * Creates an exception with the given code and outcome for your own unit tests. Its {@link
-   * #operation} is {@code test}, and it has no endpoint and no attempts.
+   * #operation} is {@code test}, and it has no endpoint and no attempts. For a {@link
+   * ResultLostException} or a {@link MisconfigurationException}, call the constructor of that class
+   * instead.
    *
    * @return an {@link OutcomeUnknownException} if {@code outcome} is {@link WriteOutcome#UNKNOWN},
    *     and otherwise a plain {@code EtcdException}

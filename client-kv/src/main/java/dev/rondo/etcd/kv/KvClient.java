@@ -490,9 +490,10 @@ public class KvClient {
    * <p>With {@link PutOptions#ttl}, the call first grants a lease. If the key already exists, the
    * key and its TTL stay unchanged, and the client revokes the unused lease. The call waits up to
    * one second for the revocation. A slower revocation continues in the background. A lease that
-   * cannot be revoked expires after its TTL.
+   * cannot be revoked expires after its TTL. So does the lease of a call that is cancelled or has
+   * an unknown outcome, because that call may have written the key.
    *
-   * @param options may set {@link PutOptions#ttl} or {@link PutOptions#lease}
+   * @param options may set either {@link PutOptions#ttl} or {@link PutOptions#lease}
    * @throws IllegalArgumentException if the options set {@code prevKv}, {@code ignoreValue} or
    *     {@code ignoreLease}, which need an existing key
    */
@@ -590,10 +591,11 @@ public class KvClient {
    * has keys under it ends with a slash. If {@code app/db} is also a key itself, the list contains
    * both {@code db} and {@code db/}. A key that equals the prefix is not listed.
    *
-   * <p>The client reads no values, and skips over the keys under each child. The amount of data
-   * that it receives therefore depends on the number of children, and not on the number of keys
-   * under them. The listing may need several requests, which share one call timeout. It needs the
-   * permission to read the whole prefix.
+   * <p>The client reads no values. It receives the first few keys under each child and skips the
+   * rest, so the amount of data grows with the number of children, however many keys are under
+   * them. The listing may need several requests, which share one call timeout. If its revision is
+   * compacted meanwhile, the listing starts again, up to three times. The user needs the permission
+   * to read the whole prefix.
    *
    * @param prefix should end with a slash, because the client does not add one. With the prefix
    *     {@code app}, the rest of the key {@code app/name} is {@code /name}, so the child is listed

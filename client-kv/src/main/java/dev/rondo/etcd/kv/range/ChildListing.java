@@ -48,11 +48,18 @@ public final class ChildListing extends OperationFuture<List<String>> {
    */
   private static final long KEYS_PER_KNOWN_CHILD = 2;
 
+  /**
+   * How often a listing starts again because its revision has been compacted. If that keeps
+   * happening, an error that says so is more useful than a timeout.
+   */
+  private static final int MAX_RESTARTS = 3;
+
   private final RangeReader reader;
   private final SharedDeadline deadline;
   private final Bytes prefix;
   private final List<String> names = new ArrayList<>();
   private Runnable onEnd = () -> {}; // lets a graceful close continue
+  private int restarts;
   private Bytes lastName = Bytes.EMPTY;
   private Revision revision = Revision.NONE; // until the first page has arrived
 
@@ -84,7 +91,7 @@ public final class ChildListing extends OperationFuture<List<String>> {
     names.clear();
     lastName = Bytes.EMPTY;
     revision = Revision.NONE;
-    read(KeyRange.prefix(prefix), PageSize.first(Integer.MAX_VALUE));
+    read(KeyRange.prefix(prefix), PageSize.first(Integer.MAX_VALUE).atMost(KEYS_PER_RECENT_CHILD));
   }
 
   private void read(KeyRange rest, PageSize size) {
@@ -97,13 +104,28 @@ public final class ChildListing extends OperationFuture<List<String>> {
       if (page != null) {
         add(page);
       } else if (hasCode(failure, Code.COMPACTED) && !revision.equals(Revision.NONE)) {
-        readFromStart(); // the caller has not chosen the revision, so a newer one is as good
+        restartAfterCompaction(failure);
       } else {
         finish(null, Objects.requireNonNull(failure));
       }
     } catch (RuntimeException | Error e) { // nobody looks at the stage that runs this method
       finish(null, e);
     }
+  }
+
+  /** The caller has not chosen the revision, so a listing at a newer revision is just as good. */
+  private void restartAfterCompaction(@Nullable Throwable compacted) {
+    if (++restarts > MAX_RESTARTS) {
+      throw EtcdException.of(
+          Code.COMPACTED,
+          WriteOutcome.NOT_APPLIED,
+          OPERATION,
+          "etcd compacted its history during each of "
+              + restarts
+              + " attempts to list the children. Try again, or let etcd keep more history",
+          compacted);
+    }
+    readFromStart();
   }
 
   private void add(Page page) {

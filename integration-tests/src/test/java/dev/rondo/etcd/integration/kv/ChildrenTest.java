@@ -169,6 +169,23 @@ class ChildrenTest {
   }
 
   @Test
+  void reportsTheCompactionsIfEachRestartIsCompactedToo() {
+    CompletableFuture<List<String>> listing = startAndHoldFirstPage();
+
+    for (int attempt = 1; attempt <= 4; attempt++) {
+      int firstPages = attempt;
+      await().until(() -> pages.count() == firstPages);
+      writer.compact(writer.put("new", "").header().revision());
+      pages.releaseAndHoldNextPage();
+    }
+
+    assertThat(listing)
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("children: etcd compacted its history during each of 4 attempts");
+  }
+
+  @Test
   void readsNoFurtherPageAfterItIsCancelled() {
     CompletableFuture<List<String>> listing = startAndHoldFirstPage();
 

@@ -40,6 +40,12 @@ final class ObservedPages implements ClientInterceptor {
     released.complete(true);
   }
 
+  void releaseAndHoldNextPage() {
+    CompletableFuture<Boolean> current = released;
+    hold();
+    current.complete(true);
+  }
+
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -56,9 +62,12 @@ final class ObservedPages implements ClientInterceptor {
       public void start(Listener<R> listener, Metadata headers) {
         super.start(
             new SimpleForwardingClientCallListener<>(listener) {
+              private CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+
               @Override
               public void onMessage(R response) {
                 if (isPage) {
+                  gate = released; // before the test can see the page
                   pages.add((RangeResponse) response);
                 }
                 super.onMessage(response);
@@ -66,11 +75,7 @@ final class ObservedPages implements ClientInterceptor {
 
               @Override
               public void onClose(Status status, Metadata trailers) {
-                if (isPage) {
-                  var unused = released.thenRun(() -> listener.onClose(status, trailers));
-                } else {
-                  super.onClose(status, trailers);
-                }
+                var unused = gate.thenRun(() -> listener.onClose(status, trailers));
               }
             },
             headers);

@@ -90,7 +90,7 @@ final class CloudRefresh implements BeanRefresh {
   private static void warnWithoutValues(Throwable failure) {
     LOG.warn(
         "Spring Cloud could not refresh all beans: {}. Some beans may still have their old values."
-            + " Exception messages are omitted, because they could contain secrets; use"
+            + " Exception messages are omitted, because they could quote confidential values; use"
             + " the stack trace to find the bean",
         BindFailures.describe(failure),
         BindFailures.withoutMessages(failure));
