@@ -106,9 +106,9 @@ public final class ClusterAdmission {
   /**
    * Creates an instance that has no endpoints until {@link #endpointsChanged} is called.
    *
-   * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether the client may
-   *     switch to a new cluster ID when only a majority of the members report it. By default, the
-   *     {@link NewClusterRules} require unanimity, and at least two members.
+   * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}: whether the
+   *     client may switch to a new cluster ID when only a majority of the members report it. By
+   *     default, the {@link NewClusterRules} require unanimity, and at least two members.
    * @param acceptsAnyCluster whether to skip the {@link NewClusterRules}, and switch to any cluster
    *     that responds while no other endpoint is connected. The jetcd bridge uses this mode.
    * @param onChange is called when the client switches to another cluster, before the first member

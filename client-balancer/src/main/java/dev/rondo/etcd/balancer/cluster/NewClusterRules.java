@@ -22,12 +22,12 @@ import java.util.Set;
  * <ul>
  *   <li>By default, every deciding endpoint must report the new ID, so an endpoint that is down
  *       delays the switch. In addition, at least two members must report the new ID.
- *   <li>With {@code allowNewCluster}, a majority of the members at the deciding endpoints is
+ *   <li>With {@code allowNewCluster(true)}, a majority of the members at the deciding endpoints is
  *       sufficient, even if that is a single member. At least half of the members at the deciding
  *       witnesses must still report the new ID, so that the other endpoints cannot cause a switch
  *       by themselves.
  *   <li>If no deciding endpoint is a witness, and the endpoints come from DNS SRV records, the
- *       client switches only with {@code allowNewCluster}.
+ *       client switches only with {@code allowNewCluster(true)}.
  * </ul>
  *
  * @param origins the configured endpoints, and the endpoints from the member list
@@ -37,7 +37,7 @@ import java.util.Set;
  *     unrelated cluster}
  * @param agreeing the endpoints that report the new cluster ID, each with the ID of the member that
  *     it reaches
- * @param allowsNewCluster the builder setting {@code allowNewCluster}
+ * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}
  */
 record NewClusterRules(
     EndpointOrigins origins,

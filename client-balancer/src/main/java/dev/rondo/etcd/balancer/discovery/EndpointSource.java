@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param fixed the configured endpoints; empty if they come from SRV records
  * @param srv the SRV records to look up; null if the endpoints are fixed
  * @param members how to follow the member list; null if it is not used
- * @param allowsNewCluster the builder setting {@code allowNewCluster}: whether a new cluster ID is
- *     already accepted when a majority of the endpoints, or the only endpoint, reports it
+ * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}: whether a new
+ *     cluster ID is already accepted when a majority of the endpoints, or the only endpoint,
+ *     reports it
  */
 public record EndpointSource(
     Endpoint.Scheme scheme,
