@@ -562,7 +562,8 @@ public class AsyncKvClient {
               + " compaction. Use a client without guards");
     }
     if (revision.equals(Revision.NONE)) {
-      throw new IllegalArgumentException("revision must be at least 1, but was 0");
+      throw new IllegalArgumentException(
+          "compact needs a revision of at least 1, but was given Revision.NONE");
     }
     CompactionRequest request =
         CompactionRequest.newBuilder()

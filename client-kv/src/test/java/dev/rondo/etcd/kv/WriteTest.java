@@ -146,6 +146,6 @@ class WriteTest {
   void rejectsCompactionAtRevisionNone() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("revision must be at least 1, but was 0");
+        .hasMessage("compact needs a revision of at least 1, but was given Revision.NONE");
   }
 }

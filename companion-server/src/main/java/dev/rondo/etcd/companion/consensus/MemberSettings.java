@@ -21,7 +21,11 @@ public record MemberSettings(
   public MemberSettings {
     if (!initial.contains(member)) {
       throw new IllegalArgumentException(
-          "initial must contain member " + Long.toHexString(member) + ", but was " + initial);
+          "internal error: member "
+              + Long.toHexString(member)
+              + " is not among the initial members of its cluster, "
+              + initial
+              + "; this is a bug in the companion");
     }
     if (keptEntries < 0) {
       throw new IllegalArgumentException(

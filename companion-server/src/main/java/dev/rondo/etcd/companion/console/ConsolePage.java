@@ -61,7 +61,7 @@ final class ConsolePage {
       return Base64.getEncoder()
           .encodeToString(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JVM has SHA-256", e);
+      throw new AssertionError("this JVM has no SHA-256; check its security providers", e);
     }
   }
 }

@@ -55,7 +55,8 @@ public final class MemberIds {
     try {
       return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes)).getLong();
     } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-1", e);
+      throw new AssertionError(
+          "this JVM has no SHA-1, which member IDs need; check its security providers", e);
     }
   }
 }

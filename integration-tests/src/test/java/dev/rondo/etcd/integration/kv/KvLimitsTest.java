@@ -97,7 +97,7 @@ class KvLimitsTest {
   void rejectsCompactingRevisionZero() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("revision must be at least 1, but was 0");
+        .hasMessage("compact needs a revision of at least 1, but was given Revision.NONE");
   }
 
   /**

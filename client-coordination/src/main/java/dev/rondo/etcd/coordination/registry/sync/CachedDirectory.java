@@ -6,7 +6,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
-import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -191,7 +190,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
         && !context.await(statuses, () -> status().state() != State.LOADING, left)) {
       String late = codec.explain("not loaded within " + DurationText.of(timeout));
       throw context.waitFailed(
-          OPERATION, WriteOutcome.NOT_APPLIED, late, lastFailure(), Advice.TIMEOUT);
+          OPERATION, WriteOutcome.NOT_APPLIED, late, lastFailure(), RegistryContext.TIMEOUT_ADVICE);
     }
     checkReadable();
   }

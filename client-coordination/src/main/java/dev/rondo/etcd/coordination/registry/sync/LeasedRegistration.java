@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
-import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -273,7 +272,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
           WriteOutcome.UNKNOWN,
           "not registered within " + DurationText.of(timeout) + reason,
           status().failure(),
-          reason.isEmpty() ? Advice.TIMEOUT : "Give each instance its own id");
+          reason.isEmpty() ? RegistryContext.TIMEOUT_ADVICE : "Give each instance its own id");
     }
     if (isIn(State.LEAVING, State.LEFT, State.CLOSED)) {
       throw EtcdException.of(

@@ -26,6 +26,9 @@ import java.util.function.BooleanSupplier;
  */
 public record RegistryContext<T>(
     Connection connection, KvClient kv, LeaseClient leases, String root, Codec<T> codec) {
+  /** The advice for {@link #waitFailed} if etcd may simply be slow. */
+  static final String TIMEOUT_ADVICE = "Wait longer, or check the load on etcd";
+
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
 
   Scheduler scheduler() {

@@ -49,7 +49,10 @@ final class LogReceiver {
   synchronized void install(long term, RatisSnapshot snapshot) throws IOException {
     if (isClosed || division.getInfo().getCurrentTerm() != term) {
       snapshot.state().close();
-      throw new IOException("the member does not follow the leader of term " + term);
+      throw new IOException(
+          "the member ignores a Raft snapshot from term "
+              + term
+              + ", because it has stopped or the term has changed; the leader tries again if necessary");
     }
     var log = division.getRaftLog();
     var last = snapshot.last();
