@@ -145,10 +145,10 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   void replaceTls(Tls tls);
 
   /**
-   * Opens a second connection to other endpoints. The new connection has the settings and
-   * credentials of this connection, but not its listeners and observers. Use it to reach members
-   * that this connection does not use, for example to read the status of a learner. You must close
-   * the returned connection.
+   * Creates a separate {@code Connection} for the given endpoints. The new connection has the
+   * settings and credentials of this connection, but not its listeners and observers. Use it to
+   * reach members that this connection does not use, for example to read the status of a learner.
+   * You must close the returned connection.
    *
    * @param urls at least one endpoint, in the format of {@link
    *     ConnectionBuilder#endpoints(Collection)}. Endpoints without a scheme use TLS if this
@@ -181,10 +181,10 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    * connected, it first waits for two kinds of cleanup, one after the other:
    *
    * <ol>
-   *   <li>If a lock or a lease is already being released, it waits up to 2 s for that release. If a
-   *       lock has just been lost, it waits up to 4 s, because the client gives your code 2 s to
-   *       stop using the lock before it deletes the lock key.
-   *   <li>It deletes the helper keys (slots) of exactly-once writes, and waits up to 2 s for that.
+   *   <li>Releases of locks and leases that are already in progress, for up to 2 s. This limit is 4
+   *       s if a lock has just been lost. The lock key may then still exist in etcd, and the client
+   *       gives your code 2 s to stop using the lock before deleting that key.
+   *   <li>The deletion of the helper keys (slots) of exactly-once writes, for up to 2 s.
    * </ol>
    *
    * <p>When this method returns, the client's I/O threads have terminated, unless another

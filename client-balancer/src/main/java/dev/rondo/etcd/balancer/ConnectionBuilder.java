@@ -181,26 +181,28 @@ public final class ConnectionBuilder<T> {
    * cluster. Until the client accepts a new ID, it rejects the members that report that ID with
    * {@link Code#CLUSTER_ID_MISMATCH}.
    *
-   * <p>By default, all endpoints must report the new ID, and they must reach at least two different
-   * members. With {@linkplain #discover DNS discovery}, at least one of those endpoints must also
-   * have been connected to the old cluster before.
+   * <p>By default, the client accepts a new ID only if all endpoints report that ID, and the
+   * endpoints lead to at least two different members. With {@linkplain #discover DNS discovery}, at
+   * least one of the endpoints must also have led to the old cluster before.
    *
    * <p>If this setting is true, a majority of the members at the client's endpoints is enough. For
    * example, two of three members are enough, and so is the only member of a single-member cluster.
-   * With DNS discovery, the hosts may all be new, unless you also use {@link #followMembers}. The
+   * With DNS discovery, the client then also accepts a cluster on hosts that it has never used. The
    * risk is that a wrong DNS record or proxy can make the client switch to an unrelated cluster.
    *
-   * <p>Two more conditions apply with or without this setting:
+   * <p>Even if this setting is true, the client rejects the new ID in two cases:
    *
    * <ul>
-   *   <li>No configured endpoint may still respond with the old ID.
-   *   <li>If some of the current endpoints have been connected to the old cluster, at least half of
-   *       those endpoints must report the new ID.
+   *   <li>An endpoint still responds with the old ID.
+   *   <li>Among the endpoints that used to lead to the old cluster, fewer than half report the new
+   *       ID.
    * </ul>
    *
-   * <p>With {@code followMembers}, the client normally counts the URLs in the old cluster's last
-   * member list instead of the configured endpoints. For details, see "A new cluster ID" in the
-   * manual ({@code docs/guide/backup-and-restore.md}).
+   * <p>With {@link #followMembers}, the endpoints that must report the new ID are the URLs in the
+   * old cluster's last member list, so new hosts in DNS are not enough. If none of those URLs has
+   * led to the old cluster, the client uses the endpoints from {@code endpoints} or {@code
+   * discover} instead. For details, see "A new cluster ID" in the manual ({@code
+   * docs/guide/backup-and-restore.md}).
    *
    * @param allow false by default
    */
@@ -375,9 +377,10 @@ public final class ConnectionBuilder<T> {
    * Sets the key prefix for slots, the small helper keys in which exactly-once writes record that
    * they were applied.
    *
-   * <p>All namespaces share this prefix, because no namespace is added to it. Exactly-once writes
-   * therefore work in every namespace, and reads in a namespace return slots only if you put the
-   * slot prefix inside that namespace.
+   * <p>The slot prefix is absolute. For example, an exactly-once write in the namespace {@code
+   * app/} keeps its slot under {@code _rondo/slots/}, not under {@code app/_rondo/slots/}. Reads in
+   * a namespace therefore do not see the slots, as long as the slot prefix lies outside that
+   * namespace.
    *
    * <p>The watches and caches of this connection skip all keys under the slot prefix. To watch the
    * slots themselves, watch a range that lies entirely inside the slot prefix.
@@ -516,8 +519,9 @@ public final class ConnectionBuilder<T> {
    * </ol>
    *
    * <p>The abandoned connection stays open for writes that were already sent on it and cannot be
-   * retried safely. Those writes fail with an unknown outcome when they time out, or as soon as the
-   * cluster turns out to work without the silent member.
+   * retried safely. Those writes fail with an unknown outcome as soon as the other members confirm
+   * that they have a quorum, or elect a new leader. If the other members are healthy, that usually
+   * happens by step 3. Otherwise, the writes keep waiting, up to their timeout.
    *
    * <p>The client waits longer in some situations, for example if the member is far away, if a
    * large message is in transit, or if no other member responds either. Time in which your process

@@ -58,10 +58,10 @@ public final class AlarmMonitor {
       Comparator.comparing(AlarmMember::getAlarm).thenComparingLong(AlarmMember::getMemberID);
 
   /**
-   * Limits the status requests to a member that used to show its status, but now denies the
-   * client's etcd user permission to read it. {@link #askOne} and {@link #askAll} skip such a
-   * member, because etcd logs each request that it rejects. Instead, {@link #poll} asks the member
-   * once in this many polls, to find out whether the permission has been granted again.
+   * How rarely to poll a member that used to show its status, but now rejects status requests with
+   * "permission denied". {@link #askOne} and {@link #askAll} skip such a member, because etcd logs
+   * each request that it rejects. Instead, {@link #poll} asks the member once in this many polls,
+   * to find out whether the permission has been granted again.
    */
   private static final int POLLS_PER_DENIED_REQUEST = 6;
 

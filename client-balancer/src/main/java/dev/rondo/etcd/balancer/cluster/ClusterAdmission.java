@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  * all of these conditions hold:
  *
  * <ul>
- *   <li>No other endpoint is still connected to the old cluster.
+ *   <li>No endpoint is still connected to the old cluster.
  *   <li>Enough endpoints report the new ID, as defined by {@link NewClusterRules}.
  *   <li>Each configured endpoint that does not report the new ID has been tried once more, and has
  *       not reached the old cluster.
@@ -109,8 +109,9 @@ public final class ClusterAdmission {
    * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}: whether the
    *     client may switch to a new cluster ID when only a majority of the members report it. By
    *     default, the {@link NewClusterRules} require unanimity, and at least two members.
-   * @param acceptsAnyCluster whether to skip the {@link NewClusterRules}, and switch to any cluster
-   *     that responds while no other endpoint is connected. The jetcd bridge uses this mode.
+   * @param acceptsAnyCluster whether to skip the {@link NewClusterRules}, and accept any new
+   *     cluster ID as soon as no endpoint is connected to the old cluster. The jetcd bridge, which
+   *     implements jetcd's API on top of Rondo, uses this mode.
    * @param onChange is called when the client switches to another cluster, before the first member
    *     of that cluster is admitted
    */
@@ -145,9 +146,9 @@ public final class ClusterAdmission {
    * of the vote. A member that reports no cluster ID is always admitted.
    *
    * @param isAlone whether the connection to this member is the endpoint's only connection. An
-   *     endpoint can have several connections, one for each member behind a load balancer. In that
-   *     case, a member with a different cluster ID is rejected, and cannot make the client switch
-   *     clusters.
+   *     endpoint can have several connections, one for each member behind a load balancer. If this
+   *     is false, the member cannot make the client switch clusters: the member is rejected unless
+   *     it belongs to the client's cluster.
    * @param verdict receives null if the member is admitted, and otherwise the reason for the
    *     rejection
    */
@@ -352,10 +353,10 @@ public final class ClusterAdmission {
    * Starts a new connection attempt to each endpoint, because an earlier attempt may have failed
    * only because the client's own network was down.
    *
-   * <p>An endpoint without a connector is skipped. It is a {@linkplain EndpointOrigins fallback
-   * endpoint}, which the client uses only while the preferred endpoints are not connected. This
-   * method runs only in that situation, so {@code Discovery} will soon add the fallback to the
-   * endpoint list, and the client will try it then.
+   * <p>The caller passes configured endpoints. A configured endpoint has no connector if it is a
+   * {@linkplain EndpointOrigins fallback endpoint} that is not in use, and this method then skips
+   * it. The client still tries that endpoint soon: this method runs only while no endpoint is
+   * connected, and endpoint discovery then activates the fallback endpoints.
    */
   private void tryAgain(List<Endpoint> endpoints) {
     endpoints.stream().map(connectors::get).filter(Objects::nonNull).forEach(Connector::connect);

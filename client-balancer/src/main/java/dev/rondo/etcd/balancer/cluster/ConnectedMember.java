@@ -54,9 +54,9 @@ public final class ConnectedMember
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * How many status probes in a row a proxy must fail before the client regards the member behind
-   * the proxy as gone. An overloaded proxy also rejects some requests, but seldom this many in a
-   * row.
+   * The number of consecutive proxy errors on status probes after which the client regards the
+   * member behind the proxy as gone. An overloaded proxy also rejects some requests, but seldom
+   * this many in a row.
    */
   private static final int MAX_PROXY_ERRORS = 4;
 
@@ -263,8 +263,9 @@ public final class ConnectedMember
    *
    * <ul>
    *   <li>The proxy is an L7 (gRPC) load balancer, which has other members to send requests to.
-   *   <li>A call that started before the probe is still in flight. A proxy fails all calls when its
-   *       member dies, so this proxy may merely be overloaded.
+   *   <li>A call that started before the probe is still in flight. If the member had died, the
+   *       proxy would have failed that call too. So the member is probably alive, and the proxy
+   *       merely overloaded.
    * </ul>
    */
   @Override

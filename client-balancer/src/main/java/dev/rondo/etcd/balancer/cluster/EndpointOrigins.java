@@ -6,9 +6,10 @@ import java.util.List;
 /**
  * The client's endpoints, grouped by where they come from.
  *
- * <p>The lists also include <i>fallback endpoints</i>, which the client uses only while no endpoint
- * with a higher priority is connected. For example, with {@code followMembers}, the configured
- * endpoints are the fallback for the advertised URLs.
+ * <p>The client does not always use all of these endpoints. With {@code followMembers}, it prefers
+ * the advertised URLs to the configured endpoints, and among SRV records it prefers those with the
+ * best priority. The less preferred endpoints are <i>fallback endpoints</i>: the client uses them
+ * only while no preferred endpoint is connected.
  *
  * @param configured the endpoints that the application has configured, directly or through DNS SRV
  *     records

@@ -154,8 +154,10 @@ public final class KnownCluster {
    * Returns the endpoints that should not be trusted when they report the given new cluster ID,
    * because they probably lead to an unrelated cluster rather than a restored one.
    *
-   * <p>An endpoint is a suspect if it has never led to the client's cluster, and {@link
-   * #recordForeignEndpoint} has recorded either that endpoint or the given ID.
+   * <p>Only an endpoint that has never led to the client's cluster can be a suspect. If {@link
+   * #recordForeignEndpoint} has recorded the given ID, all such endpoints are suspects, because the
+   * ID itself probably belongs to an unrelated cluster. Otherwise, only the endpoints recorded by
+   * that method are suspects.
    */
   synchronized Set<Endpoint> suspects(long clusterId) {
     return endpoints.stream()

@@ -109,9 +109,9 @@ public final class LeaderMonitor {
   }
 
   /**
-   * Detects an election from the Raft terms in ordinary responses. This is needed when the members
-   * do not report their leader, because reading their status requires a valid token or an
-   * administrator.
+   * Detects an election from the Raft terms in ordinary responses. The client needs this when it is
+   * not allowed to read the members' status, which names the leader. Some etcd versions show the
+   * status only to administrators, and later versions only to clients with a valid token.
    *
    * <p>A response carries the term of the last Raft entry that its member has applied. A higher
    * term therefore shows that a leader was elected in that term.
@@ -224,10 +224,9 @@ public final class LeaderMonitor {
    * Schedules the next round of probes if the leader still has to be found, and otherwise stops
    * probing.
    *
-   * @param isUrgent true if the client is connected to voting members, but cannot send a write to
-   *     any of them until it has found the leader. This does not mean that a write is waiting: the
-   *     probes use the short interval only if a call also {@linkplain #isLeaderNeeded depends on
-   *     the leader}.
+   * @param isUrgent true if a new write would have to wait for the client to find the leader,
+   *     although voting members are connected. The client then probes once a second, or at the
+   *     short interval while a call actually {@linkplain #isLeaderNeeded depends on the leader}.
    */
   public void update(boolean isUrgent) {
     if (isStopped || (next != null && isUrgent == this.isUrgent)) {
@@ -302,8 +301,8 @@ public final class LeaderMonitor {
   /**
    * Starts the liveness check for this member if it is the reported leader. Normally a call in
    * flight starts that check. But calls that need the leader are held back until the leader itself
-   * confirms its role, so there might be no such call. Without this method, the client would then
-   * not notice that the leader has stopped responding.
+   * confirms its role, so the leader might have no call in flight. Without this method, the client
+   * would then not notice that the leader has stopped responding.
    */
   private void monitorIfLeader(ConnectedMember member) {
     MemberReport report = member.report();

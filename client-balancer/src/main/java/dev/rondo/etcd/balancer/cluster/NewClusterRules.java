@@ -23,9 +23,9 @@ import java.util.Set;
  *   <li>By default, every deciding endpoint must report the new ID, so an endpoint that is down
  *       delays the switch. In addition, at least two members must report the new ID.
  *   <li>With {@code allowNewCluster(true)}, a majority of the members at the deciding endpoints is
- *       sufficient, even if that is a single member. At least half of the members at the deciding
- *       witnesses must still report the new ID, so that the other endpoints cannot cause a switch
- *       by themselves.
+ *       sufficient, even if that is a single member. The client also takes a second count, among
+ *       only the deciding endpoints that are witnesses. At least half of their members must report
+ *       the new ID, so that the other endpoints cannot cause a switch by themselves.
  *   <li>If no deciding endpoint is a witness, and the endpoints come from DNS SRV records, the
  *       client switches only with {@code allowNewCluster(true)}.
  * </ul>
@@ -34,7 +34,8 @@ import java.util.Set;
  * @param witnesses the endpoints that have led to the old cluster, each with the ID of the member
  *     that it reached
  * @param suspects the endpoints that {@linkplain KnownCluster#suspects probably lead to an
- *     unrelated cluster}
+ *     unrelated cluster}. A suspect does not count towards the two members that are required by
+ *     default, unless it is a configured endpoint.
  * @param agreeing the endpoints that report the new cluster ID, each with the ID of the member that
  *     it reaches
  * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}
@@ -66,9 +67,10 @@ record NewClusterRules(
    * Returns the endpoints whose reports decide about the switch.
    *
    * <p>If the client follows the member list, these are normally the URLs that the members
-   * advertise, because the configured endpoints may have been retired long ago. But from where the
-   * client runs, the advertised URLs may not lead to those members. So unless at least one
-   * advertised URL has led to the old cluster, the configured endpoints decide.
+   * advertise, because the configured endpoints may have been retired long ago. But an advertised
+   * URL, such as {@code http://localhost:2379}, might lead somewhere else on the client's network.
+   * So unless at least one advertised URL has led to the old cluster, the configured endpoints
+   * decide.
    */
   private List<Endpoint> deciding() {
     return origins.advertised().stream().anyMatch(witnesses::containsKey)
