@@ -275,9 +275,9 @@ public final class CallSettings {
      * keys that you order by their revisions.
      *
      * <p>Each call still has its own result or failure. Gets, puts and deletes are batched
-     * separately, so a put never waits for a delete. A call is sent immediately unless at least two
-     * calls that it could share a batch with are in flight. In that case, it waits at most 10
-     * milliseconds for those calls to complete.
+     * separately, so a put never waits for a delete. A call is normally sent immediately. But while
+     * two or more calls of the same kind are in flight, further calls of that kind wait for up to
+     * 10 milliseconds, and are then sent together as one batch.
      */
     public Builder batching(boolean batching) {
       this.batching = batching;

@@ -140,8 +140,10 @@ public class EtcdException extends RuntimeException {
 
   /**
    * Returns {@link WriteOutcome#NOT_APPLIED} if the call certainly changed nothing, which is always
-   * true for a read. Otherwise returns {@link WriteOutcome#UNKNOWN}. That includes a {@link
-   * ResultLostException}, although its write is known to have been applied.
+   * true for a read. Otherwise returns {@link WriteOutcome#UNKNOWN}.
+   *
+   * <p>There is no separate outcome for a write that was applied, but whose response was lost. A
+   * {@link ResultLostException}, which reports that case, therefore also returns {@code UNKNOWN}.
    */
   public WriteOutcome outcome() {
     return outcome;

@@ -231,8 +231,9 @@ public class ClusterClient {
    * <p>It is not an error if the member is already listed as a voting member. The call then waits
    * until the member's server has started, and returns the member. However, some etcd versions can
    * wrongly list a learner as a voting member (see {@link #update}). On those versions, the client
-   * may also transfer the leadership to the member as a test, because only a real voting member can
-   * become the leader.
+   * tests an already listed voting member by transferring the leadership to it, because only a real
+   * voting member can become the leader. The client skips this test if it has seen etcd accept the
+   * member's promotion, as it does in a normal call for a learner.
    *
    * @param learner the ID of the member to promote
    * @param timeout how long to keep retrying. Once this time has passed, the call fails with the
@@ -285,9 +286,9 @@ public class ClusterClient {
    *       this client has not seen etcd accept the promotion.
    * </ul>
    *
-   * <p><b>If the old member is down.</b> etcd 3.4, 3.5 up to 3.5.29, and 3.6 up to 3.6.10 do not
-   * allow a member to be added while another member is down. On those versions, the client removes
-   * the old member first if that member is down.
+   * <p><b>If the old member is down.</b> Some etcd versions do not allow a member to be added while
+   * another member is down: all 3.4 releases, 3.5 before 3.5.30, and 3.6 before 3.6.11. On those
+   * versions, the client removes the old member first if that member is down.
    *
    * <p><b>Resuming.</b> If the call fails or your application crashes, call this method again with
    * the same arguments to continue the replacement. Because an earlier call may already have

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * endpoints are the application's endpoints plus the client URLs that the members advertise, so it
  * also reaches members that the application does not use, such as a new learner. Not thread-safe.
  *
- * <p>From where this client runs, the advertised URLs may lead to a different etcd cluster. If the
- * connection started with those URLs, they could outnumber the application's endpoints, and the
- * connection would adopt the wrong cluster ID. So the advertised URLs are added only after the
- * connection has learnt its cluster ID from the application's endpoints.
+ * <p>An advertised URL, such as {@code http://localhost:2379}, might lead to a different etcd
+ * cluster on this client's network. If the connection started with the advertised URLs, they could
+ * outnumber the application's endpoints, and the connection would adopt the wrong cluster ID. So
+ * the advertised URLs are added only after the connection has learnt its cluster ID from the
+ * application's endpoints.
  */
 final class MemberConnection implements AutoCloseable {
   /**

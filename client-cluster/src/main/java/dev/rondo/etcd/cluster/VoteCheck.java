@@ -100,9 +100,10 @@ final class VoteCheck {
    *   <li>The member has started at least once.
    *   <li>The member has never responded to this client. If it has, its address is reachable, so
    *       the member is presumably down.
-   *   <li>No leadership transfer has timed out during this call, or the member has become the
-   *       leader after all. This prevents repeated transfers to a member that does not respond,
-   *       because each transfer to a voter that is down blocks writes for one election timeout.
+   *   <li>No leadership transfer has timed out during this call. This prevents repeated transfers
+   *       to a member that does not respond, because each transfer to a voter that is down blocks
+   *       writes for one election timeout. This condition is ignored if the member is now the
+   *       leader, for example because the transfer succeeded late.
    * </ul>
    */
   private boolean mayBeRunning(Member member, boolean isLeader) {
