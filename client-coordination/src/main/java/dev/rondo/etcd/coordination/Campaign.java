@@ -94,19 +94,21 @@ public final class Campaign implements AutoCloseable {
    * the resignation, for at most the call timeout, or for two seconds while no endpoint is
    * reachable.
    *
-   * <p>You can call this method more than once, and each call waits until the campaign has ended.
-   * Only a call from the task itself returns without waiting.
+   * <p>You can call this method more than once, and later calls wait in the same way as the first.
+   * If the task itself calls this method, the call returns without waiting.
    *
    * <p>If the task is still running after one TTL (time to live), the client logs a warning with
    * the task's stack trace, and this method continues to wait.
    *
    * <p>If the calling thread was interrupted before the call, this method waits for at most one
    * TTL. If the thread is interrupted during the wait, the method returns within half a second. In
-   * both cases, the interrupt flag stays set.
+   * both cases, the interrupt flag stays set, and the campaign continues to close in the
+   * background, as it does after {@link #closeWithin}.
    *
-   * <p>A task that has called {@code System.exit} never ends, and cannot clean up. Its leadership
-   * is therefore treated as {@linkplain HeldLock#onLoss lost}, and this method waits up to two
-   * seconds for the {@code onLoss} listeners.
+   * <p>If the task calls {@code System.exit}, its thread blocks while the shutdown hooks run, so
+   * the task can neither end nor clean up. If you then close the campaign, for example in a
+   * shutdown hook, the leadership is treated as {@linkplain HeldLock#onLoss lost}, and this method
+   * waits up to two seconds for the {@code onLoss} listeners.
    */
   @Override
   public void close() {

@@ -83,8 +83,10 @@ public final class CoordinationClient {
    *
    * <p>Locks and elections with the same TTL share one {@link Session}, except that a {@link
    * Campaign} opens its own sessions. You do not have to close the shared session: the client opens
-   * it when it is needed, and ends it after it has been idle for 30 to 60 seconds. The returned
-   * client does not use a session that was set with {@link #with(Session)}.
+   * it when it is needed, and ends it after it has been idle for 30 to 60 seconds.
+   *
+   * <p>This method overrides an earlier call of {@link #with(Session)}: the returned client uses
+   * the shared session instead.
    *
    * @param ttl at least one second; rounded up to whole seconds, and etcd may grant a longer TTL
    */
@@ -102,8 +104,8 @@ public final class CoordinationClient {
 
   /**
    * Returns a client that labels its locks and elections with a holder name, so that other
-   * processes can see who holds them. The name is appended to each key that the client puts for a
-   * lock or an election, and {@link Lock#holders} returns it.
+   * processes can see who holds them. The client appends the holder name to the keys of its locks
+   * and elections, and {@link Lock#holders} returns the holder name.
    *
    * @param name for example the host name; 1 to 128 characters, without slashes or control
    *     characters
@@ -141,14 +143,17 @@ public final class CoordinationClient {
 
   /**
    * Returns a client that uses {@code settings} instead of all current call settings. The new
-   * client shares this client's session, and the settings of that session do not change.
+   * client shares this client's session. The new settings do not apply to the requests that grant,
+   * renew and revoke that session's lease.
    *
    * <p>{@link Lock#acquire} and {@link Election#campaign} use the timeout that you pass to them
    * instead of the call timeout.
    *
-   * <p>All settings apply to your own calls through {@link HeldLock#kv}. The client ignores the
-   * setting {@code idempotent} when it acquires or releases a lock, updates a counter or registers
-   * an instance, because it knows which of those writes are safe to repeat.
+   * <p>The setting {@code idempotent} has no effect when the client acquires or releases a lock,
+   * updates a counter or registers an instance. The client decides by itself whether to retry those
+   * writes. For example, {@link Counter#add} is not retried after an unknown outcome unless you
+   * turn on {@code exactlyOnce}. Your own calls through {@link HeldLock#kv} use every setting,
+   * including {@code idempotent}.
    */
   public CoordinationClient with(CallSettings settings) {
     return new CoordinationClient(recipes.with(settings), leases.with(settings));

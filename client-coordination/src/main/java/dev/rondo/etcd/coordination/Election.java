@@ -111,7 +111,9 @@ public final class Election {
   /**
    * Waits without a time limit until this process is the leader, runs {@code task} once on the
    * calling thread, and resigns when the task ends. If the leadership is lost while the task is
-   * running, the client interrupts the thread.
+   * running, the client interrupts the thread. Once the task has ended, this method then fails with
+   * {@code GUARD_FAILED}. If the task threw an exception, such as an {@code InterruptedException},
+   * that exception is the cause.
    *
    * @param value identifies the leader to other processes, for example by its address
    * @throws EtcdException with code {@code GUARD_FAILED} if the leadership was lost before the task
@@ -140,9 +142,9 @@ public final class Election {
    *
    * <p>If the task throws a transient etcd error, such as the {@code OutcomeUnknownException} of a
    * write during a failover, this method resigns, logs a warning, and rejoins the election after a
-   * backoff of 0.1 to 5 seconds. The error may be wrapped in a {@link CompletionException} or an
-   * {@link ExecutionException}. The error's {@link Code} decides whether it counts as transient
-   * here:
+   * backoff of 0.1 to 5 seconds. The client also recognizes the error if the task throws it wrapped
+   * in a {@link CompletionException} or an {@link ExecutionException}. The error's {@link Code}
+   * decides whether it counts as transient here:
    *
    * <ul>
    *   <li>All codes in the category {@link Code.Category#RETRY_LATER} count, including timeouts.
@@ -151,9 +153,12 @@ public final class Election {
    *   <li>A {@link MisconfigurationException} never counts, whatever its code.
    * </ul>
    *
-   * <p>If the task throws anything else while this process is the leader, this method resigns and
-   * rethrows the exception. It also logs the exception, unless that merely reports an interrupt, a
-   * cancellation or a closed client.
+   * <p>A write that failed with such an error may have been applied, so the task must be safe to
+   * run again after that write.
+   *
+   * <p>If the task throws anything else while this process is the leader, this method resigns, logs
+   * the exception and rethrows it. An exception that only reports an interrupt, a cancellation or a
+   * closed client is not logged.
    *
    * @param value identifies the leader to other processes, for example by its address
    */

@@ -178,30 +178,36 @@ public class HeldLock implements AutoCloseable {
 
   /**
    * Calls {@code listener} once if this lock is lost, so that you can stop your work. A lock is
-   * lost if it ends before you have closed it. That includes closing the lock's session or the
-   * connection first. If the lock is already lost, the listener is called soon. It is not called
-   * after the lock has been closed. The listener runs on the connection's executor.
+   * lost if it ends before you have closed it. For example, you lose the lock if you close its
+   * session or the connection while you still hold it. If the lock is already lost, the listener is
+   * called soon. It is not called after the lock has been closed. The listener runs on the
+   * connection's executor.
    *
    * <p>The key of a lost lock may still be in etcd, for example if the client ended the session
-   * because a renewal was overdue. The client then waits up to two seconds for the listeners, and
-   * only afterwards frees the lock for the next holder. The next holder does not wait for the
-   * listeners if the lease expires, if you close the session, or if somebody else deletes the key.
+   * because a renewal was overdue. Before the client removes that key, which lets the next holder
+   * start, it waits up to two seconds for the listeners to finish. You cannot rely on having that
+   * time, because the key can disappear earlier: the lease may expire, you may close the session,
+   * or somebody else may delete the key.
    *
-   * <p>In a listener, stop your work before you call {@code System.exit} or close the {@code Etcd}
-   * client or its connection. After either call, the client counts the listener as finished.
+   * <p>If a listener calls {@code System.exit}, or closes the {@code Etcd} client or its
+   * connection, the client stops waiting for that listener, and the next holder may start. So stop
+   * your work before you make such a call.
    *
    * <p>Two more rules apply if this lock is a {@link Leadership} for which the client runs a {@link
    * Election.LeaderTask LeaderTask}:
    *
    * <ul>
-   *   <li>The client closes the leadership when the task ends. If the leadership was lost, the
-   *       client first calls the listeners, even if the task ended before they could start.
-   *   <li>If the task calls {@code System.exit}, the client gives up the leadership after about one
-   *       TTL, or as soon as its {@link Campaign} is closed. That counts as a loss.
+   *   <li>The client closes the leadership when the task ends. Closing normally discards listeners
+   *       that have not started yet. So if the leadership was lost, the client runs the listeners
+   *       before it closes the leadership.
+   *   <li>If the task calls {@code System.exit}, the JVM keeps running until its shutdown hooks
+   *       have finished. If they take longer than about one TTL, or if the task's {@link Campaign}
+   *       is closed, the client gives up the leadership. That counts as a loss.
    * </ul>
    *
-   * <p>In both cases, a listener that the executor has not started after one second runs on one of
-   * the client's own threads instead.
+   * <p>Under both rules, the client waits up to two seconds for the listeners. If the executor has
+   * not started a listener after the first of those seconds, the client runs that listener on one
+   * of its own threads.
    *
    * @return a subscription; close it to remove the listener
    */
@@ -233,9 +239,10 @@ public class HeldLock implements AutoCloseable {
    * release has not succeeded by then, it continues in the background. This method throws no
    * exception, and calling it again has no effect.
    *
-   * <p>While no endpoint is reachable, this method waits for only two seconds. If you close more
-   * locks of the same session right afterwards, those calls do not wait again. Interrupts are
-   * handled as described in {@link dev.rondo.etcd.lease.LeaseHandle#close()}.
+   * <p>While no endpoint is reachable, this method waits for only two seconds. If you close other
+   * locks of the same session during that outage, while the first release is still pending, those
+   * calls return without waiting. Interrupts are handled as described in {@link
+   * dev.rondo.etcd.lease.LeaseHandle#close()}.
    */
   @Override
   public void close() {

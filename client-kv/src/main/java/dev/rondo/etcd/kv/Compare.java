@@ -38,8 +38,8 @@ public sealed interface Compare {
   }
 
   /**
-   * Compares the version of a key, which is the number of times that the key has been written since
-   * it was created. A new key has version 1.
+   * Compares the version of a key. The version is 1 when the key is created, and increases by one
+   * with each later put.
    */
   static VersionSubject version(Bytes key) {
     return version(KeyRange.key(key));

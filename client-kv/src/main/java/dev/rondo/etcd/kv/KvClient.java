@@ -89,11 +89,19 @@ import org.jspecify.annotations.Nullable;
  * the write again, etcd may apply the write twice, even with {@code exactlyOnce}.</b> That setting
  * covers only the client's own retries within one call, and a second call is a new write.
  *
- * <p>If the exception is a {@link dev.rondo.etcd.api.ResultLostException}, the write has been
- * applied, so do not repeat it. In all other cases, read the key to see whether the write has been
- * applied. Send the write again only if it has not been applied and {@link
- * OutcomeUnknownException#mayStillBeApplied} returns false, or if a duplicate is harmless.
- * Otherwise, report the outcome as unknown, because etcd may apply the write after your read.
+ * <p>If a duplicate is harmless, you can send the write again. If it is not, follow these steps:
+ *
+ * <ol>
+ *   <li>If the exception is a {@link dev.rondo.etcd.api.ResultLostException}, the write has been
+ *       applied. Do not repeat it.
+ *   <li>For any other {@code OutcomeUnknownException}, read the key. If you find your write, it has
+ *       been applied. This check works only if you can recognize your write, for example by a
+ *       unique ID in the value, and if nobody has overwritten it since.
+ *   <li>If the write has not been applied, check {@link OutcomeUnknownException#mayStillBeApplied},
+ *       which depends only on the error code. If it returns false (for {@code SLOT_LOST}), you can
+ *       send the write again. If it returns true, etcd may apply the write after your read, so
+ *       report the outcome as unknown.
+ * </ol>
  */
 public class KvClient {
   private final Calls calls;
@@ -344,8 +352,8 @@ public class KvClient {
    * no more entries. If a key occurs twice, its last value wins.
    *
    * <p>If an individual key is rejected, for example because a permission is missing or the value
-   * is too large, the client continues with the other keys. After any other failure, it sends no
-   * more keys.
+   * is too large, the client still writes the other keys, including those in the same transaction.
+   * After any other failure, it sends no more keys.
    *
    * @param options the options for every put, such as a lease; {@code prevKv} and {@code ttl} are
    *     not allowed
@@ -420,10 +428,12 @@ public class KvClient {
    *
    * @throws OutcomeUnknownException if the client cannot tell whether the commit was applied; the
    *     code is not run again
-   * @throws EtcdException with code {@code TOO_MANY_OPS} if the code has read too many keys and
-   *     ranges, or written too many. The limit is the connection's {@code maxTxnOps}, minus one for
-   *     each guard, and minus two with {@code exactlyOnce}. The limit applies to the commit, so a
-   *     run that writes nothing may read any number of keys.
+   * @throws EtcdException with code {@code TOO_MANY_OPS} if your function has read or written too
+   *     much for one commit. The commit needs one comparison for each key and each range that was
+   *     read, so reading a range of 1,000 keys needs 1,001. The limit for the comparisons, and
+   *     separately for the writes, is the connection's {@code maxTxnOps}, minus one for each guard,
+   *     and minus two with {@code exactlyOnce}. A run that writes nothing has no commit, so it may
+   *     read any number of keys.
    */
   public <T extends @Nullable Object> T transact(Function<Transaction, T> code) {
     return transactWithRevision(code).value();
@@ -490,8 +500,8 @@ public class KvClient {
    * <p>With {@link PutOptions#ttl}, the call first grants a lease. If the key already exists, the
    * key and its TTL stay unchanged, and the client revokes the unused lease. The call waits up to
    * one second for the revocation. A slower revocation continues in the background. A lease that
-   * cannot be revoked expires after its TTL. So does the lease of a call that is cancelled or has
-   * an unknown outcome, because that call may have written the key.
+   * cannot be revoked expires after its TTL. If the call is cancelled or has an unknown outcome, it
+   * may have written the key, so the client does not revoke the lease.
    *
    * @param options may set either {@link PutOptions#ttl} or {@link PutOptions#lease}
    * @throws IllegalArgumentException if the options set {@code prevKv}, {@code ignoreValue} or
@@ -591,11 +601,11 @@ public class KvClient {
    * has keys under it ends with a slash. If {@code app/db} is also a key itself, the list contains
    * both {@code db} and {@code db/}. A key that equals the prefix is not listed.
    *
-   * <p>The client reads no values. It receives the first few keys under each child and skips the
-   * rest, so the amount of data grows with the number of children, however many keys are under
-   * them. The listing may need several requests, which share one call timeout. If its revision is
-   * compacted meanwhile, the listing starts again, up to three times. The user needs the permission
-   * to read the whole prefix.
+   * <p>The client reads no values. To find a child, it fetches only the first few keys under that
+   * child. The amount of data therefore depends on the number of children, not on the total number
+   * of keys. The listing may need several requests, which share one call timeout. If its revision
+   * is compacted meanwhile, the listing starts again, up to three times. The user needs the
+   * permission to read the whole prefix.
    *
    * @param prefix should end with a slash, because the client does not add one. With the prefix
    *     {@code app}, the rest of the key {@code app/name} is {@code /name}, so the child is listed
@@ -742,9 +752,10 @@ public class KvClient {
    * cluster.
    *
    * @param prefix must not be empty. It should end with a separator such as {@code /}, because the
-   *     client does not add one. If the prefix ends with a letter or digit, a range delete can also
-   *     delete the keys of a namespace with a longer prefix, and the client logs a warning for the
-   *     first such delete.
+   *     client does not add one. Without a separator, namespaces can overlap: {@code tenant-7}
+   *     contains all keys of {@code tenant-70}, so a range delete in {@code tenant-7} can delete
+   *     them. If the prefix ends with a letter or digit, the client logs a warning for the first
+   *     range delete that carries this risk, whether or not such keys exist.
    */
   public KvClient namespace(Bytes prefix) {
     requireNonNull(prefix, "prefix");
@@ -763,19 +774,21 @@ public class KvClient {
    * }</pre>
    *
    * <p>If this client already has guards, the returned client has both the old and the new ones. A
-   * guarded client does not support {@link #compact}.
+   * guarded client does not support {@link #compact}. The keys in {@code conditions} are relative
+   * to this client's namespace, and a later call of {@code namespace} does not change which keys
+   * they refer to.
    *
    * <p>Guards count towards etcd's limit on the size of a transaction, which by default is 128
    * comparisons, and 128 operations in each branch. Each guard lowers these limits by one. For
    * example, with one guard each branch may have 127 operations, and a branch with 128 fails with
-   * {@code TOO_MANY_OPS}. However, if your transaction has no comparisons of its own and no nested
-   * transactions, it may have 128 operations regardless of the guards.
+   * {@code TOO_MANY_OPS}. There is one exception: a {@link Txn} without comparisons or nested
+   * transactions may still have 128 operations, because the guards simply become its comparisons.
+   * This exception does not apply to {@link #transact}.
    *
    * <p>If etcd's {@code --max-txn-ops} is lower than 128, pass that value to {@code
-   * Etcd.builder().maxTxnOps(...)}. Without that setting, the client adds the guards in a form in
-   * which etcd counts the operations in {@code orElse} on top of the comparisons or the operations
-   * in {@code then}. A transaction can then fail with {@code TOO_MANY_OPS} although each branch is
-   * within the limit.
+   * Etcd.builder().maxTxnOps(...)}. The client needs the real limit to choose how it adds the
+   * guards. If it assumes a higher limit, a guarded transaction can fail with {@code TOO_MANY_OPS}
+   * although each branch is small enough.
    */
   public KvClient guardedBy(Compare... conditions) {
     return new KvClient(
@@ -802,11 +815,13 @@ public class KvClient {
   /**
    * Opens a local cache of a range. A watch keeps the cache up to date, so you can read the keys
    * without contacting etcd; see {@link KeyCache}. This method blocks until the whole range has
-   * been loaded and is being watched. Close the cache when you no longer need it.
+   * been loaded and is being watched, unless you set {@link CacheOptions#keepTrying()}. Close the
+   * cache when you no longer need it.
    *
    * <p>Like a watch, the cache skips the helper keys of exactly-once writes.
    *
-   * @param options sets the maximum size of the cache
+   * @param options sets the maximum size of the cache, and whether to open it without waiting for
+   *     etcd
    * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the cache is not ready within the
    *     call timeout, which covers all pages together, or with another code if etcd rejects the
    *     read or the watch

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
  * <p>A get sees the changes that earlier operations in the same transaction have made.
  *
  * <p>A transaction fails with {@code DUPLICATE_KEY} if one branch puts the same key twice, or both
- * puts and deletes it. Deletes may overlap, and {@code then} and {@code orElse} may each write the
- * same key.
+ * puts and deletes it. Several deletes may cover the same key. The two branches are checked
+ * separately, so you can write a key once in {@code then} and once in {@code orElse}.
  *
  * <p>Two operations are equal if they have the same kind, keys, value and options.
  */

@@ -103,9 +103,9 @@ public final class PutOptions {
   /**
    * Makes the key expire after the given time to live (TTL). The call grants a new lease that
    * nobody renews, and then writes the key with that lease. These two requests share the call's
-   * timeout. The call setting {@code batching} does not apply to them, so they are never combined
-   * with other calls. The TTL counts from the grant. The key may live longer than its TTL, because
-   * a newly elected etcd leader restarts the TTL of every lease.
+   * timeout. The client never combines these requests with other calls into one transaction, even
+   * if the call setting {@code batching} is on. The TTL counts from the grant. The key may live
+   * longer than its TTL, because a newly elected etcd leader restarts the TTL of every lease.
    *
    * <p>If the grant fails, nothing is written. If the write fails and has certainly not been
    * applied, the client revokes the lease in the background. If the write's outcome is unknown, the

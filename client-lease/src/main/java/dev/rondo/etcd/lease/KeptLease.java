@@ -36,8 +36,9 @@ public interface KeptLease extends LeaseHandle {
    * executor does not delay it. It is not called after this handle has been closed.
    *
    * <p>A call of the listener does not prove that the lease is lost. An overdue renewal may still
-   * succeed, even just before the listener starts. If you then resume your work, register the
-   * listener again.
+   * succeed, so the lease may even be healthy again by the time the listener runs. In that case,
+   * {@link #status} reports {@link LeaseState#ACTIVE} again. If you then resume your work, register
+   * the listener again.
    *
    * @param before how long the work takes to stop; between zero and a third of the TTL
    * @return a subscription that removes the listener when you close it

@@ -180,8 +180,10 @@ public class LeaseClient {
    * TTL, the client fails over to another endpoint. It can therefore try several endpoints before
    * the lease expires.
    *
-   * <p>If the grant takes more than half of the TTL, for example during an outage, this call also
-   * waits for the first renewal, but no longer than the call's timeout.
+   * <p>The client counts the TTL from the moment it requested the lease, so after a slow grant the
+   * lease would seem about to expire. If the grant takes more than half of the TTL, for example
+   * during an outage, this call therefore also waits for the first renewal. If that renewal fails
+   * or the call's timeout expires first, the call still returns the handle.
    *
    * <p>If this call is interrupted, or fails with the {@linkplain EtcdException#outcome() outcome}
    * {@code UNKNOWN}, etcd may have granted a lease anyway. Nobody renews that lease, so it expires
@@ -203,10 +205,12 @@ public class LeaseClient {
    *
    * <p>If you call this method for many leases at once, their renewals queue up on one stream. The
    * call does not time out while that queue is moving, so it can take longer than the call timeout.
-   * The timeout restarts when this lease's renewal is sent, and again each time etcd answers an
-   * earlier {@code keep(id)} call on this connection. If you turn off the call setting {@code
-   * waitForReady}, the renewal is sent as a separate call instead, and its timeout does not
-   * restart.
+   * The timeout restarts whenever etcd answers an earlier {@code keep(id)} call on this connection.
+   * It also restarts when this lease's first renewal is sent.
+   *
+   * <p>If you turn off the call setting {@code waitForReady}, the first renewal bypasses that
+   * queue, because a renewal on the stream cannot fail fast during an outage. It is sent as a
+   * separate call, whose timeout does not restart.
    *
    * @throws EtcdException with code {@code LEASE_NOT_FOUND} if the lease does not exist
    */
@@ -268,7 +272,7 @@ public class LeaseClient {
    * invalid setting at startup, before the first lease is needed.
    *
    * @throws IllegalArgumentException if {@code ttl} is shorter than 1 s, or longer than etcd's
-   *     limit of 2,500,000 hours
+   *     limit of 9,000,000,000 s
    */
   public static void checkTtl(Duration ttl) {
     Ttls.check(ttl);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *     kv.transact(
  *         tx -> {
  *           long next = tx.get("visits").map(found -> found.value(Codec.int64())).orElse(0L) + 1;
- *           tx.put("visits", Long.toString(next));
+ *           tx.put("visits", next, Codec.int64());
  *           return next;
  *         });
  * }</pre>
@@ -66,9 +66,9 @@ public interface Transaction {
   }
 
   /**
-   * Reads the first {@code limit} keys in a range, in key order. If the limit is reached, only
-   * changes up to and including the last returned key cause a conflict. Otherwise, any change in
-   * the range does.
+   * Reads the first {@code limit} keys in a range, in key order. If the result has {@code limit}
+   * keys, a change to a key that sorts after the last returned key does not cause a conflict. If
+   * the result has fewer keys, any change in the range causes a conflict.
    *
    * @param limit at least 1
    */
@@ -99,10 +99,11 @@ public interface Transaction {
    * run that only reads or that throws an exception has no commit. Its result or exception can
    * therefore reach the caller even if it is based on outdated data.
    *
-   * <p>That data is never older than what this connection has already seen, such as its own earlier
-   * writes. When a run begins, the client notes the highest revision that the connection has seen,
-   * for any key. If the cache's revision is lower and the run has no commit, the client discards
-   * the result or exception, and runs the function again without the cache.
+   * <p>There is a limit to how outdated a result can be: it always reflects everything that this
+   * connection had seen when the run began, such as the connection's own earlier writes. If the
+   * cache was behind that point, and the run only read or threw an exception, the client discards
+   * the result or exception. It then runs the function again without the cache, as it does after a
+   * conflict.
    *
    * @throws IllegalArgumentException if the cache belongs to another connection or namespace
    */

@@ -16,8 +16,11 @@ import java.util.function.Consumer;
  * watch fails or lags behind, the client resumes the watch on another member, at the next revision
  * that the watch needs. A disconnect is therefore not an error; {@link #state} and {@link
  * #disconnectedFor} report it. A watch ends by itself only for one of the reasons in {@link
- * WatchEnd}, for example because etcd has compacted the revisions that it needs. To continue after
- * a compaction, set {@link WatchOptions#resyncWhenCompacted()}.
+ * WatchEnd}, for example because etcd has compacted the revisions that it needs.
+ *
+ * <p>To keep a watch running after a compaction, set {@link WatchOptions#resyncWhenCompacted()}
+ * when you start it. The compacted changes are still lost, but the watch delivers the current
+ * contents of the range in their place.
  *
  * <p>In this example, {@code revision} is the last revision that the application has processed:
  *
@@ -37,10 +40,11 @@ public interface Watch extends AutoCloseable {
    * Returns the header of the response with which etcd first created this watch. The header does
    * not change when the watch resumes after a disconnect.
    *
-   * <p>A watch with {@link WatchOptions#currentFirst()} reads its range first, and is created on
-   * the server only after the last page has been consumed. Until a watch has been created, this
-   * method returns {@link ResponseHeader#NONE}. For example, {@code iterator.watch().header()} is
-   * {@code NONE} while you iterate over those pages.
+   * <p>This method returns {@link ResponseHeader#NONE} until etcd has created the watch. With
+   * {@link WatchOptions#currentFirst()}, the client first delivers the current contents of the
+   * range in pages, and creates the watch only after the application has processed the last page.
+   * {@code KvClient.watch} waits for all of that, but {@code watchIterator} returns earlier, so
+   * {@code iterator.watch().header()} is {@code NONE} while you iterate over those pages.
    */
   default ResponseHeader header() {
     throw new UnsupportedOperationException(
@@ -85,9 +89,10 @@ public interface Watch extends AutoCloseable {
    * returned or, with an iterator, when you ask for the next batch.
    *
    * <p>To continue in a new watch without missing a change, start the new watch at {@code
-   * revision().next()}. A watch with {@link WatchOptions#currentFirst()} has no revision until its
-   * last initial page has been consumed. If you replace it before then, set {@code currentFirst()}
-   * on the new watch instead of a start revision.
+   * revision().next()}. Do not do that while the revision is {@code NONE}, because the new watch
+   * would start at revision 1. A watch with {@link WatchOptions#currentFirst()} has no revision
+   * until its last initial page has been consumed. If you replace it before then, set {@code
+   * currentFirst()} on the new watch instead of a start revision.
    */
   Revision revision();
 
@@ -101,8 +106,8 @@ public interface Watch extends AutoCloseable {
    *
    * <ul>
    *   <li>The state of the watch is neither {@link WatchState#ACTIVE} nor {@link WatchState#STALE}.
-   *   <li>The server runs etcd 3.4 before 3.4.25, or 3.5 before 3.5.8. The notification could
-   *       overtake changes in those versions, so the client does not ask for it.
+   *   <li>The server runs etcd 3.4.0 to 3.4.24, or 3.5.0 to 3.5.7. The notification could overtake
+   *       changes in those versions, so the client does not ask for it.
    *   <li>The server is etcd's gRPC proxy, which does not answer progress requests.
    * </ul>
    *

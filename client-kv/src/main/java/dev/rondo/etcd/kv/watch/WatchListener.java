@@ -49,10 +49,11 @@ public interface WatchListener {
    * Called when {@link #onBatch} or {@link #onEnd} has thrown an exception, which the client has
    * already logged. This method does not report disconnects or errors from etcd.
    *
-   * <p>After an exception from {@code onBatch}, the watch continues with the next batch, and does
-   * not deliver the rest of the failed batch again. To lose only the event that failed, process the
-   * events with {@link WatchBatch#forEachEvent} in {@code onBatch}. {@code forEachEvent} catches
-   * and logs each exception itself, so {@code onError} is not called for those exceptions.
+   * <p>After an exception from {@code onBatch}, the watch continues with the next batch. The failed
+   * batch is not delivered again, so you miss any events in it that you had not processed yet. To
+   * lose only the event that failed, process the events with {@link WatchBatch#forEachEvent} in
+   * {@code onBatch}. {@code forEachEvent} catches and logs each exception itself, so {@code
+   * onError} is not called for those exceptions.
    */
   default void onError(Throwable thrown) {}
 }
