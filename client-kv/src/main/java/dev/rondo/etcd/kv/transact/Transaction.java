@@ -22,10 +22,12 @@ import java.util.stream.Stream;
  *     kv.transact(
  *         tx -> {
  *           long next = tx.get("visits").map(found -> found.value(Codec.int64())).orElse(0L) + 1;
- *           tx.put("visits", next, Codec.int64());
+ *           tx.put("visits", Long.toString(next));
  *           return next;
  *         });
  * }</pre>
+ *
+ * <p>The example works because {@link Codec#int64()} stores numbers as decimal text.
  *
  * <p><b>Commits and conflicts.</b> Writes are buffered, and committed atomically when the function
  * returns. If you write a key more than once, the last write wins. If another writer has meanwhile
