@@ -78,8 +78,8 @@ public final class ClusterHealth {
    * in whole ticks. An interval below one second gets a jitter of one tick or none.
    *
    * <p>The jitter keeps clients from sending their heartbeats at the same time. It never shortens
-   * the interval. That leaves room for occasional other probes, so that an idle client sends about
-   * one request per configured interval in total.
+   * the interval. That leaves room for occasional other probes, so that a client with watches but
+   * no calls sends about one request per configured interval in total.
    */
   private long nextHeartbeat() {
     long interval = settings.heartbeat().toNanos();

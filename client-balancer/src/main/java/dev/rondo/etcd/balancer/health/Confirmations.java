@@ -51,8 +51,11 @@ public final class Confirmations {
   }
 
   /**
-   * Records the success of a call that needed a quorum. This runs for every such call, so it writes
-   * the volatile field at most once per tick.
+   * Records the success of a write of any kind or of a linearizable read, which proves that the
+   * member has a quorum. If the call also proves that the member is up to date, the caller calls
+   * {@link #revisionShown} as well.
+   *
+   * <p>This runs for every such call, so it writes the volatile field at most once per tick.
    */
   public void quorumShown() {
     int now = clock.now();
@@ -149,6 +152,10 @@ public final class Confirmations {
         probe);
   }
 
+  /**
+   * Returns whether the member has reported that it has no leader within the last 3 s ({@link
+   * Limits#MAX_EVIDENCE_AGE}), and has not shown a leader since. Verdicts for routing use this.
+   */
   boolean isLeaderless() {
     Long seenAt = leaderlessAt;
     return seenAt != null
@@ -166,10 +173,12 @@ public final class Confirmations {
   }
 
   /**
-   * Returns whether logs and metrics should show the member as having no leader. A single "no
-   * leader" response from the member counts for 2 s, which is enough for an election. If the member
-   * has kept sending such responses for more than 2 s, they no longer expire. In both cases, any
-   * sign that the member has a leader ends this state.
+   * Returns whether logs and metrics should show the member as having no leader. This state begins
+   * with a "no leader" response, and any sign that the member has a leader ends it.
+   *
+   * <p>The state also expires 2 s after the latest such response, which is enough for an election.
+   * But it does not expire if the first and the latest response are more than 2 s apart, with no
+   * sign of a leader in between.
    */
   boolean staysLeaderless() {
     Long seenAt = leaderlessAt;
@@ -206,9 +215,12 @@ public final class Confirmations {
    * after it has been deposed. While a quorum probe is unanswered, the result is therefore capped
    * at one election timeout after the start of that probe.
    *
-   * <p>For example, suppose that a probe sent at time T is still unanswered. The client assumes
-   * that a new leader, if there is one, took office at T or later. A new leader restarts each
-   * lease's TTL and adds an election timeout, so the lease lasts at least until T + 1 s + TTL.
+   * <p>For example, suppose that a probe sent at time T is still unanswered. The previous heartbeat
+   * confirmed the quorum about 1 s before T, and the other members wait for an election timeout (1
+   * s) before they elect a new leader. The client therefore assumes that a new leader, if there is
+   * one, took office at T or later. A new leader restarts each lease's TTL and adds an election
+   * timeout, so the lease lasts at least until T + 1 s + TTL. This reasoning does not hold if the
+   * heartbeat interval is configured to be longer than the election timeout.
    */
   long renewalCountsFrom(long sentAt) {
     long limit = awaitedAt + Limits.ELECTION_TIMEOUT;

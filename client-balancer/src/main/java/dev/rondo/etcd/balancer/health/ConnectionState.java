@@ -53,15 +53,16 @@ public record ConnectionState(
    * @param age the time since the request started, measured in whole ticks
    * @param waited the age minus the extra time for uploads. It is negative while the request may
    *     still be on its way to the member
-   * @param bytes the size of the request, or 0 once it is not considered to be in transfer any more
+   * @param bytes the size of the request, or 0 once its response has begun to arrive or a new
+   *     leader has been elected
    * @param moves how often the request's call has already failed over
    */
   public record WaitingRequest(
       Purpose purpose, long startedAt, long age, long waited, long bytes, int moves) {}
 
   /**
-   * Returns whether a healthy member would answer a probe now: the connection is ready, and this
-   * client is not defragmenting the member.
+   * Returns whether this member can be expected to answer a probe now: the connection is ready, and
+   * this client is not defragmenting the member.
    */
   boolean isFree() {
     return isReady && !has(Purpose.DEFRAGMENTATION);

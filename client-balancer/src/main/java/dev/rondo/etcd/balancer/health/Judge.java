@@ -178,9 +178,17 @@ final class Judge {
   }
 
   /**
-   * Returns whether the member's streams need another tick. That is the case while a quorum probe
-   * is in flight or the member is lagging, and just after a confirmation, which streams see only
-   * one tick later. Behind an L7 load balancer, every stream is checked at every tick.
+   * Returns whether the ticks must continue for the sake of the member's streams. At each tick, the
+   * client updates a stream's {@link StreamFreshness}, and checks whether the stream should fail
+   * over. Another tick is needed in each of these cases:
+   *
+   * <ul>
+   *   <li>A quorum probe is in flight.
+   *   <li>The member has just confirmed a quorum. Streams learn of that one tick later (see {@link
+   *       MemberHealth#currentAt}).
+   *   <li>The member is lagging.
+   *   <li>The connection leads to an L7 load balancer, where every stream is checked at every tick.
+   * </ul>
    */
   private static boolean isUnsettled(Assessment member) {
     return member.quorum.probe().isInFlight()

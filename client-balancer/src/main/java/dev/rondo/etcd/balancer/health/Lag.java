@@ -18,6 +18,8 @@ sealed interface Lag {
   /**
    * Another member has answered a quorum probe while this member's probe was unanswered. This alone
    * causes no verdict, because after a stall of all members, some member has to answer first.
+   * ({@code RoutingRules.isOvertaken} uses the word differently, for verdicts that justify a
+   * failover.)
    *
    * @param awaitedAt when this member's oldest unanswered probe was sent
    */

@@ -35,8 +35,9 @@ import java.util.List;
  *       Its streams and linearizable reads fail over, and new calls prefer other members.
  * </ol>
  *
- * <p>Other retryable calls start these steps after 500 ms ({@link Limits#lateCall}). A watch
- * heartbeat starts the rounds when it has been unanswered for 100 ms ({@link Limits#lateProbe}).
+ * <p>Other retryable calls start these steps after 500 ms ({@link Limits#lateCall}). If no call is
+ * overdue, the client is in less of a hurry: a watch heartbeat, which is itself a quorum probe,
+ * starts a round only when it has been unanswered for 100 ms ({@link Limits#lateProbe}).
  *
  * <p>These rules never cause a disconnect. The client keeps probing a lagging member, and the
  * verdict ends when the member answers within {@link Limits#lateProbe}. A frozen member loses
@@ -109,10 +110,11 @@ final class LagRules {
    * Returns whether a quorum probe has been unanswered for so long that {@link SilenceRules} should
    * treat it like a waiting call. That is the case after {@link Limits#SILENT_QUORUM_PROBE}.
    *
-   * <p>If the member sends any data after that point, the probe stops counting as a waiting call,
-   * and counts again only once the member has sent nothing for {@link Limits#STALE_AFTER}. Nothing
-   * else changes in the meantime: the member can still be {@code BEHIND}, and a real call that
-   * waits there still starts the silence check.
+   * <p>If the member sends any data after that point, it is alive and only lagging, so constant
+   * status probes would be useless. The quorum probe then stops counting as a waiting call until
+   * the member has sent nothing for 2 s ({@link Limits#STALE_AFTER}). Nothing else changes in the
+   * meantime: the member can still be {@code BEHIND}, and a real call that waits there still starts
+   * the silence check.
    */
   static boolean mayBeSilent(Assessment member) {
     long heardAfter = member.life.heardAt() - member.quorum.awaitedAt();
@@ -171,10 +173,10 @@ final class LagRules {
 
   /**
    * Returns whether this member's unanswered probe should start a round. An overdue probe counts
-   * only if a call is also in flight at the member, or a stream is open there, as it is for a watch
-   * heartbeat. Otherwise, on a slow cluster, the probes of each round would start the next round.
-   * If a call is already overdue, the round starts without waiting for the probe to become overdue
-   * too.
+   * only if the member also has a call in flight or an open stream. Otherwise, on a slow cluster,
+   * the probes of each round would start the next round. (A watch heartbeat always meets this
+   * condition, because it is sent only for an open stream.) If a call is already overdue, the round
+   * starts without waiting for the probe to become overdue too.
    */
   private static boolean needsRound(Assessment member, boolean hasLateRequest, Round.Closed last) {
     boolean isProbedSince = member.quorum.probe().startedAt() - last.unansweredAt() >= 0;

@@ -56,8 +56,9 @@ sealed interface Liveness {
    * @param silentFor how long the member has shown no sign of life while {@code isNeeded} was true.
    *     For a frozen member, this equals {@code waited}. An answered gRPC health check is a sign of
    *     life, and sets it to minus one probe timeout, so the member gets that much extra time.
-   *     {@code silentFor} decides the early disconnect and when calls are given up, whereas {@code
-   *     waited} decides the verdict {@code SILENT} and the fallback disconnect
+   *     Through {@link #aloneFor}, {@code silentFor} decides the early disconnect and when calls
+   *     are given up, whereas {@code waited} decides the verdict {@code SILENT} and the fallback
+   *     disconnect
    * @param stalled the part of {@code waited} in which the connection's event loop was blocked or
    *     overloaded
    */
@@ -83,12 +84,15 @@ sealed interface Liveness {
     }
 
     /**
-     * Returns {@code silentFor}, but at most the time since another member first responded plus 100
-     * ms ({@link Limits#PROMPT}). After a stall of all members, one member responds first, and the
-     * others need time to follow, so most of the shared stall must not count against them.
+     * Returns how much of its silence counts against this member alone. This time decides the
+     * health check, the early disconnect, and when calls are given up.
      *
-     * <p>If no other member has responded yet, there is no such cap. The result then only serves to
-     * schedule the health check.
+     * <p>After a stall of all members, one member responds first, and the others need time to
+     * follow. Of the silence before that first response, at most 100 ms ({@link Limits#PROMPT})
+     * therefore count.
+     *
+     * <p>Until another member has responded, the result equals {@code silentFor}. It can then
+     * trigger the health check, but the other two steps require a response from another member.
      */
     long aloneFor() {
       return elsewhere.isHeard()
@@ -103,7 +107,8 @@ sealed interface Liveness {
    * @param heardFor the time since another member first responded, which proves that the client's
    *     machine and network work, or -1 if none has responded
    * @param isComparable whether another member has responded at a time when this member could have
-   *     responded too, because its connection was open and the network was not saturated
+   *     responded too. That requires an open connection to this member, and a network that is not
+   *     saturated
    * @param quorumFor the time since another member showed that the cluster has a quorum, or -1 if
    *     none has
    */

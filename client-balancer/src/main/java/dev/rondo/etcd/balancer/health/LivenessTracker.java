@@ -52,8 +52,8 @@ public final class LivenessTracker {
   }
 
   /**
-   * Records that the member owes a response to something other than a call, such as a message on a
-   * stream. Any data from the member counts as that response.
+   * Records that the member owes a response although no call is waiting, for example because the
+   * client has sent it a message on a stream. Any data from the member counts as that response.
    */
   public void expectResponse() {
     owed = Owed.RESPONSE;

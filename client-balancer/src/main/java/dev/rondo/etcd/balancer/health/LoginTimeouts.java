@@ -16,8 +16,9 @@ import java.util.List;
  * starts. It therefore gets more time than other calls, and the client takes the cheapest step
  * first: a status probe, then a quorum probe, and only then a second login at another member.
  *
- * <p>With the default settings, a frozen member is probed after 300 ms: the tick at 250 ms ({@link
- * LoginLimits#FIRST_PROBE}) is the first of the two ticks that make up {@link Limits#quiet}. The
+ * <p>With the default settings, a frozen member is probed after 300 ms. (The login counts as
+ * waiting from the tick at 250 ms, {@link LoginLimits#FIRST_PROBE}. That tick already counts the
+ * preceding 50 ms as silence, so the 100 ms of {@link Limits#quiet} end at the next tick.) The
  * login fails over after 1.8 s, or after 4.3 s if the members seem busy.
  */
 final class LoginTimeouts {
@@ -52,10 +53,12 @@ final class LoginTimeouts {
 
   /**
    * Returns whether to send a status probe to learn the Raft term, because a login is overdue
-   * behind an L7 load balancer. The client already sends quorum probes on such a connection, and
-   * the healthy members reject them for lack of a token. These rejections are signs of life, so
-   * {@link SilenceRules} sends no status probe. But they contain no term, so the client would not
-   * notice an election.
+   * behind an L7 load balancer. An election can drop a login, and the client retries a lost login
+   * only if it has noticed the election (see {@link PendingWrite#loginMetElection}).
+   *
+   * <p>The client already sends quorum probes on such a connection, and the healthy members reject
+   * them for lack of a token. These rejections are signs of life, so {@link SilenceRules} sends no
+   * status probe. But they contain no term, so the client would not notice an election.
    */
   static boolean needsTerm(Assessment member) {
     return member.connection.isBalancer()

@@ -82,8 +82,9 @@ public final class MemberHealth {
 
   /**
    * Returns the verdict that routing uses. This is the {@link Judge}'s verdict if the judge has
-   * found a fault. Otherwise the result shows whether the member is corrupt, defragmenting, or slow
-   * for serializable or linearizable reads.
+   * found a fault. Otherwise it is the first of these that applies: {@code BEHIND} if the member is
+   * corrupt, {@code DEFRAGMENTING} if this client is defragmenting it, {@code SLOW} if it is slow
+   * for serializable or linearizable reads, and {@code HEALTHY}.
    *
    * <p>A corrupt member gets the verdict {@code BEHIND}, because its data differs from the other
    * members' data, and a new enum constant would break exhaustive switches in applications.
@@ -191,7 +192,8 @@ public final class MemberHealth {
 
   /**
    * Returns whether the member has been silent for at least {@code time} since it was probed. An
-   * answered health check restarts that time.
+   * answered health check restarts the count, and gives the member one extra probe timeout (see
+   * {@code silentFor} in {@code Liveness.Probed}).
    */
   public boolean isSilentFor(Duration time) {
     return Duration.ofNanos(ruling.liveness().silentFor()).compareTo(time) >= 0;
@@ -352,9 +354,11 @@ public final class MemberHealth {
 
   /**
    * Returns the latest time at which the member is known to have been up to date, or empty if there
-   * has been no confirmation yet. The result deliberately trails by one to two ticks. A
-   * confirmation can overtake the watch events that it covers, and if the connection then fails,
-   * those events never arrive.
+   * has been no confirmation yet.
+   *
+   * <p>The result deliberately trails by one to two ticks, which gives watch events time to arrive.
+   * A confirmation can arrive before the events that it covers. If the connection failed just then,
+   * a watch would count as up to date without having received those events.
    */
   public OptionalLong currentAt() {
     return confirmations.settledAt(/* needsRevision= */ false);
@@ -362,9 +366,12 @@ public final class MemberHealth {
 
   /**
    * Returns the same time as {@link #currentAt}, if the client has also learned the cluster's
-   * revision for that time. A quorum probe that etcd rejects for its credentials confirms the
-   * member, but contains no revision. After such a probe, the result is empty until a later request
-   * has confirmed the member with a revision.
+   * revision for that time.
+   *
+   * <p>etcd checks a quorum probe's credentials only after it has contacted the leader. A rejection
+   * for missing credentials or permissions therefore still confirms the member, but it contains no
+   * revision. After such a probe, the result is empty until a later request has confirmed the
+   * member with a revision.
    */
   public OptionalLong revisionShownAt() {
     return confirmations.settledAt(/* needsRevision= */ true);

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the cluster has lost one attempt of a write. A follower forwards writes to the
- * leader, and if a forwarded write is dropped, etcd responds only after its own timeout of 7 s.
+ * leader, and if a forwarded write is dropped, etcd responds only after its own timeout of 7 s. A
+ * login also goes through the leader, so it can be lost in the same way.
  *
  * <p>An overdue write counts as lost once two later quorum probes through the same member have been
  * answered, with a delay between them. One probe would prove little, because after an election or a
@@ -65,12 +66,14 @@ public final class PendingWrite {
   }
 
   /**
-   * Updates whether a login can count as lost. That requires an election since the login started
-   * ({@code hasMet}), and a member that answers status probes promptly.
+   * If this attempt is a login, updates whether it can count as lost. There must have been an
+   * election since the login started, and the login's member must answer status probes promptly.
    *
    * <p>The second condition tells a lost login from a login that is only queued for password
    * hashing. In both cases, later quorum probes are answered before the login. But a member with
    * such a queue is slow to answer status probes.
+   *
+   * @param hasMet whether there has been an election since the login started
    */
   public void loginMetElection(boolean hasMet, MemberHealth member, long startedAt) {
     mayBeLost = hasMet && member.signs().peek().isPromptSince(startedAt);
@@ -87,7 +90,7 @@ public final class PendingWrite {
   /**
    * Advances the check by one tick, and returns whether {@code witness} should get a quorum probe.
    *
-   * @param waited the time since the write should have reached its member
+   * @param waited the write's age minus the extra time for uploads
    * @param witness the member whose probes are compared with the write. This is the write's own
    *     member, unless that member's connection accepts no more probes
    */

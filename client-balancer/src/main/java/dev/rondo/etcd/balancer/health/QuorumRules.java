@@ -23,8 +23,10 @@ import dev.rondo.etcd.balancer.limits.Limits;
  *       another call has shown a quorum there in the meantime, or no other member is connected.
  *   <li>At 350 ms, the probe has been unanswered for {@link Limits#probeWait}, and the member gets
  *       the verdict {@code NO_QUORUM}. If it is the leader, the client holds new writes back.
- *   <li>The verdict ends when the member confirms a quorum. It also ends if the member rejects the
- *       probe, because the member will then reject writes too instead of leaving them unanswered.
+ *   <li>The suspicion ends when the member confirms a quorum. It also ends if the member rejects
+ *       the probe, because the member will then reject writes too instead of leaving them
+ *       unanswered. The verdict ends with the suspicion, unless the member reports that it has no
+ *       leader.
  * </ol>
  *
  * <p>A member that itself reports that it has no leader gets {@code NO_QUORUM} immediately, without

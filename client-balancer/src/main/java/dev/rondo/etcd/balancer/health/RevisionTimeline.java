@@ -48,9 +48,9 @@ final class RevisionTimeline {
   }
 
   /**
-   * Returns whether a mark for {@code time} or earlier has at least this revision. Strictly, a mark
-   * is only an upper bound. But its revision comes from a response at about the mark's time, so the
-   * cluster had reached {@code revision} by about {@code time}.
+   * Returns whether the cluster is known to have reached {@code revision} by about {@code time}.
+   * The answer is approximate because a mark's revision comes from a response that may have arrived
+   * a little after the mark's time.
    */
   boolean hadReached(long revision, long time) {
     int count = countWith(revision);

@@ -24,7 +24,9 @@ record Ruling(
   }
 
   /**
-   * Returns the most severe verdict that applies.
+   * Returns the most severe verdict that applies. From most to least severe, the verdicts are
+   * {@code SILENT}, {@code ISOLATED}, {@code BEHIND}, {@code NO_QUORUM}, {@code STALE} and {@code
+   * HEALTHY}.
    *
    * @param isLeaderless whether the member itself reports that it has no leader
    */

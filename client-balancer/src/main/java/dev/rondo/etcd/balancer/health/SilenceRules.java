@@ -52,8 +52,9 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  *
  * <h2>When the disconnect comes later</h2>
  *
- * <p>In the following cases, the member may not be frozen. The client then waits until the probe
- * has been unanswered for {@link Limits#fallbackDisconnect} (3 s), which is 3.1 s after the call:
+ * <p>In the following cases, the member may not be frozen, or there is no hurry. The client then
+ * waits until the probe has been unanswered for {@link Limits#fallbackDisconnect} (3 s), which in
+ * the example above is 3.1 s after the call:
  *
  * <ul>
  *   <li>No other member responds, or no other member is connected. The fault may be on the client's
@@ -63,6 +64,9 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  *       slow disk. It is still {@code SILENT} from 200 ms. (If it answers {@code NOT_SERVING} while
  *       another member responds, the client disconnects immediately.)
  *   <li>The network may be saturated by a large response or by the client's own overdue requests.
+ *   <li>The member was probed only for comparison (step 2), and owes no other response. Nothing is
+ *       waiting there, so an early disconnect would not speed up any call. If a call does arrive,
+ *       the 500 ms of step 4 count from then.
  * </ul>
  *
  * <p>Time in which the connection's event loop was blocked also postpones the disconnect, up to the
@@ -81,10 +85,9 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  *       800 ms, so the client disconnects 1.4 s after that heartbeat, or up to about 2.5 s after
  *       the freeze. {@link LagRules} has usually moved the watches 200 ms after the heartbeat.
  *   <li><b>The connection is idle.</b> It gets a status probe once a minute, which takes the place
- *       of step 1. The other members are probed for comparison as in step 2, and the client
- *       disconnects 550 ms after the probe, or up to about a minute after the freeze.
- *   <li><b>The member was probed only for comparison</b> with another silent member. The client
- *       disconnects 3 s after that probe.
+ *       of step 1. A freeze can thus go unnoticed for about a minute. A separate timer sends this
+ *       probe, so the 500 ms of step 4 count only from the next tick, 50 ms later. The client
+ *       therefore disconnects 550 ms after the probe.
  * </ul>
  *
  * <h2>Calls that outlast the disconnect</h2>
@@ -96,10 +99,20 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  *
  * <p>The client gives these calls up once the member has been silent for {@link
  * Limits#probeTimeout} while another member responds. For a write, the cluster must also have shown
- * that it works without the member, by electing a new leader or confirming a quorum. If the other
- * members are healthy, these conditions are met at the time of the disconnect. As long as the
- * member answers health checks, its silence does not count, and these calls keep waiting. ({@code
- * CallMover} still gives up a write one election timeout after a new leader has been elected.)
+ * that it works without the member: it has elected a new leader, or another member has answered a
+ * quorum probe that the client sends for this purpose. For example:
+ *
+ * <ul>
+ *   <li>At a frozen follower, these conditions are already met at step 4, so plain writes end with
+ *       the disconnect.
+ *   <li>At a frozen leader, writes wait until the other members have elected a new leader.
+ *   <li>At a member that keeps answering health checks, each answer restarts the count, so the
+ *       calls can wait until their own deadlines. ({@code CallMover} still gives up a write one
+ *       election timeout after a new leader has been elected.)
+ * </ul>
+ *
+ * <p>The client also gives these calls up if the connection's event loop has been blocked for
+ * {@link Limits#fallbackDisconnect}, because a new connection can use another event loop.
  */
 final class SilenceRules {
   private SilenceRules() {}
@@ -253,8 +266,8 @@ final class SilenceRules {
    * Returns whether to send a gRPC health check, which tells a slow disk from a frozen process. It
    * is due after a quarter of the probe timeout, so that the answer can arrive before the
    * disconnect. By default that is 125 ms, rounded down to whole ticks: 100 ms after the status
-   * probe. If no other member responds, it is due after a quarter of {@link
-   * Limits#fallbackDisconnect}, which is 750 ms.
+   * probe. If no other member responds, it is due after 750 ms (a quarter of {@link
+   * Limits#fallbackDisconnect}).
    */
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED
@@ -266,9 +279,11 @@ final class SilenceRules {
   }
 
   /**
-   * Returns whether to disconnect. That always happens after {@link Limits#fallbackDisconnect}. If
-   * another member has responded, it happens after the shorter {@link Limits#disconnect}, or as
-   * soon as this member answers a health check with {@code NOT_SERVING}.
+   * Returns whether to disconnect. That always happens after {@link Limits#fallbackDisconnect}. An
+   * earlier disconnect requires that another member has responded. It then happens as soon as this
+   * member answers a health check with {@code NOT_SERVING}. It also happens after {@link
+   * Limits#disconnect}, except in the cases that the class comment lists under "When the disconnect
+   * comes later".
    */
   private static boolean isUnresponsive(Assessment member, Probed probed) {
     boolean isLateAlone =

@@ -39,9 +39,10 @@ public final class StreamFreshness {
   /**
    * Records the arrival of a message with events.
    *
-   * @param revision the store revision at which etcd should have sent the message, or 0 if that is
-   *     unknown. This is normally the revision of the first event. For events that are replayed
-   *     from the history, it is the revision in the header
+   * @param revision the revision that dates the message, or 0 if that is unknown. The message's
+   *     delay counts from when the cluster reached this revision. It is normally the revision of
+   *     the first event. Events that are replayed from the history are old without being delayed,
+   *     so for them it is the revision in the header
    */
   public synchronized void eventsReceived(long revision, long now) {
     busyUntil = OptionalLong.of(now + Limits.QUIET_STREAM);
@@ -71,9 +72,10 @@ public final class StreamFreshness {
    * Records that the network is busy with responses to calls. Events may be queued behind those
    * responses, so a new confirmation that the member is up to date takes effect 500 ms later.
    *
-   * <p>After a stall, events may be queued for seconds. The stream then does not count as quiet
-   * until the network is free again, or until the member has answered a request that started after
-   * those 500 ms.
+   * <p>If the confirmation is the first after a stall ({@link Limits#STALL}), events may be queued
+   * for seconds, so the delay is extended. It then ends as soon as the network is free again, or
+   * the member has confirmed that it is up to date by answering a request that started after the
+   * original delay.
    */
   public synchronized void networkIsBusy(OptionalLong confirmedAt, long now) {
     if (!isAfter(confirmedAt, currentAt)) {
@@ -92,8 +94,8 @@ public final class StreamFreshness {
 
   /**
    * Delays the effect of a confirmation, so that events which it may have overtaken can arrive
-   * first. The next delay can begin only after the field {@code currentAt} has advanced. Otherwise
-   * a network that stays busy would renew the delay forever.
+   * first. The next delay can begin only after the stream has become up to date to a later time
+   * than before. Otherwise a network that stays busy would renew the delay forever.
    */
   private void beginWait(long until) {
     if (waitUntil.isEmpty()) {

@@ -64,9 +64,9 @@ public final class StreamProgress {
   }
 
   /**
-   * Returns whether to send a progress request now. While the stream is lagging, requests are due
-   * after 1, 2, 4, 8 and so on ticks, and also once a second. One request is not enough, because
-   * even a healthy member may briefly be behind when it answers.
+   * Returns whether to send a progress request now. A request is due when the lag has lasted 1, 2,
+   * 4, 8 and so on ticks. In addition, one is due at each full second of the lag. One request is
+   * not enough, because even a healthy member may briefly be behind when it answers.
    */
   public boolean isRequestDue() {
     return behindFor > 0

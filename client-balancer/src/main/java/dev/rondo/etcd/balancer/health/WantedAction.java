@@ -41,7 +41,8 @@ public enum WantedAction {
   /**
    * After the disconnect, also give up the calls that are costly or impossible to retry, except for
    * writes. This requires that another member responds, or that the connection's event loop has
-   * stopped.
+   * stopped. A blocked event loop at first only postpones the disconnect, and counts as stopped
+   * after {@code Limits.fallbackDisconnect} (3 s).
    */
   GIVE_UP_CALLS,
   /**

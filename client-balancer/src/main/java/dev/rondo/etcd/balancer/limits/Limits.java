@@ -144,8 +144,10 @@ public record Limits(
 
   /**
    * etcd's default election timeout. {@link #stuckCall} is never shorter. A new leader gets this
-   * long to commit a pending write before the client gives that write up. A new leader also extends
-   * every lease by at least this time.
+   * long to commit a pending write before the client gives that write up.
+   *
+   * <p>When the leader changes, etcd extends every lease by at least this time. {@code
+   * Confirmations.renewalCountsFrom} relies on that.
    */
   public static final long ELECTION_TIMEOUT = millis(1_000);
 
@@ -204,8 +206,9 @@ public record Limits(
 
   /**
    * The extra time that writes to a silent member get before the client gives them up. It starts
-   * when another member confirms a quorum. If the silent member is a leader that is resuming after
-   * a process pause, its followers may answer up to this much earlier than the leader itself.
+   * when another member confirms a quorum. The silent member may be a leader that has just resumed
+   * after a process pause. Such a leader may confirm the quorum for a follower first, and answer
+   * this client up to this much later.
    */
   public static final long HEAD_START = millis(250);
 
@@ -286,13 +289,14 @@ public record Limits(
   }
 
   /**
-   * Returns the configured probe timeout, 500 ms by default (see {@link LivenessSettings#DEFAULT}
-   * for the reasons). It does not grow with any measurement, and has two uses. First, {@link
-   * #disconnect} is never shorter. Second, the client gives up the calls that cannot be retried
-   * once their member has been silent for this long while other members respond.
+   * Returns the configured probe timeout (see {@link LivenessSettings#DEFAULT}): normally 500 ms.
+   * It does not grow with any measurement, and has two uses. First, {@link #disconnect} is never
+   * shorter. Second, the client gives up the calls that cannot be retried once their member has
+   * been silent for this long while other members respond.
    *
-   * <p>A member that answers a gRPC health check gets about two probe timeouts, counted from that
-   * answer. This extra time does not accumulate: only the latest answer counts.
+   * <p>An answered gRPC health check postpones both steps: the count restarts, with one extra probe
+   * timeout. The client repeats the health check before that time is up, so a member that keeps
+   * answering is disconnected only after {@link #fallbackDisconnect}.
    */
   public long probeTimeout() {
     return wholeTicks(settings.probeTimeout().toNanos());
@@ -313,9 +317,10 @@ public record Limits(
 
   /**
    * Returns how long a status probe may be unanswered before the client disconnects in any case,
-   * even if no other member responds or the member still answers gRPC health checks. It is 3 s, or
-   * the configured probe timeout if that is longer. If {@linkplain UploadLimits large requests}
-   * were sent ahead of the probe, the caller adds their allowance. Nothing else extends this time.
+   * even if no other member responds or the member still answers gRPC health checks. It is {@link
+   * #FALLBACK_TIMEOUT}, or the configured probe timeout if that is longer: normally 3 s. If
+   * {@linkplain UploadLimits large requests} were sent ahead of the probe, the caller adds their
+   * allowance. Nothing else extends this time.
    */
   public long fallbackDisconnect() {
     return max(probeTimeout(), FALLBACK_TIMEOUT);
@@ -323,8 +328,9 @@ public record Limits(
 
   /**
    * Returns how long a quorum probe may be unanswered before it is overdue, which makes the client
-   * compare the member with the others. It is twice the time that the fastest member needs, up to
-   * 500 ms, but at least the quiet threshold and two round trips: normally 100 ms, at most 2 s.
+   * compare the member with the others. It starts as the configured quiet threshold, or twice
+   * {@code quorumTime} if that is longer, and is capped at half a second. If two round trips take
+   * longer than that, they apply instead: normally 100 ms, at most 2 s.
    */
   public long lateProbe() {
     return atLeast(
@@ -333,9 +339,9 @@ public record Limits(
 
   /**
    * Returns how long a linearizable read may be unanswered before the client sends its member a
-   * quorum probe. It is normally 100 ms, and at most 2 s. All of the application's reads may be
-   * large, so the result is twice the average read duration, but not more than 500 ms. If {@link
-   * #lateProbe} is longer, that threshold applies instead.
+   * quorum probe. An application whose reads are all large should not cause a probe for each read,
+   * so the client waits twice the average read duration, up to half a second. If {@link #lateProbe}
+   * is longer, that threshold applies instead: normally 100 ms, at most 2 s.
    */
   public long lateRead() {
     return max(lateProbe(), min(wholeTicks(2 * readTime), MAX_OVERDUE_READ_TIME));
@@ -352,9 +358,9 @@ public record Limits(
   }
 
   /**
-   * Returns how long a request must be unanswered before the client assumes that it may still be
-   * queued in a saturated network link. It is at least three round trips: normally 200 ms, at most
-   * 3 s.
+   * Returns the age at which an unanswered request becomes evidence of a saturated network link
+   * (see {@link UploadLimits#SATURATING_UPLOAD_TIME}). It is at least three round trips: normally
+   * 200 ms, at most 3 s.
    */
   public long lateUpload() {
     return atLeast(UploadLimits.MIN_OVERDUE_TIME, 3);
@@ -374,8 +380,12 @@ public record Limits(
 
   /**
    * Returns how long a retryable call of any kind waits at a lagging or silent member before it
-   * fails over, unless another rule moves it sooner. It is at least ten times the average call
-   * duration: normally 1 s, at most 10 s.
+   * counts as stuck and fails over. It is at least ten times the average call duration: normally 1
+   * s, at most 10 s.
+   *
+   * <p>A call's first failover often comes sooner: any retryable call fails over from a {@code
+   * SILENT} member immediately, and a linearizable read also from a lagging member. Later failovers
+   * of the same call always wait for this time.
    *
    * <p>The time doubles with each failover of the same call, up to a factor of 64. Otherwise the
    * call would never finish while the members stall one after another.
@@ -388,11 +398,12 @@ public record Limits(
 
   /**
    * Returns how long a write may be unanswered before the client uses quorum probes to find out
-   * whether the write was lost on its way to the leader. At level 0 it is at least 2.5 times {@code
-   * readTime}, which despite its name also covers retryable writes: normally 250 ms, at most 2.5 s.
+   * whether the write was lost on its way to the leader. The time is at least 2.5 times the average
+   * duration of retryable calls. Without a backoff, the result is normally 250 ms, at most 2.5 s.
    *
-   * @param level the backoff level. Each level quadruples the time, up to a factor of 64, because
-   *     the cluster may only be slow
+   * @param level the backoff level, or 0 for no backoff. It rises with each lost attempt of the
+   *     same call, and starts at 1 for a write that is costly to give up. Each level quadruples the
+   *     time, up to a factor of 64, because the cluster may only be slow
    */
   public long lostWrite(int level) {
     return doubled(wholeTicks(farAboveAverage(readTime) / 4), 2 * level);
@@ -423,8 +434,8 @@ public record Limits(
   /**
    * Applies a backoff to the time after which a call is sent again behind an L7 load balancer. The
    * first few repetitions may have reached the faulty member by chance, and get no backoff. A call
-   * that needs more is probably slow on every member, so every second repetition beyond {@link
-   * BalancerLimits#UNLUCKY_REQUESTS} doubles the time, up to a factor of 64.
+   * that needs more than {@link BalancerLimits#UNLUCKY_REQUESTS} repetitions is probably slow on
+   * every member. The time then doubles after every two further repetitions, up to a factor of 64.
    */
   public static long backedOff(long time, int repetitions) {
     return doubled(time, (repetitions - BalancerLimits.UNLUCKY_REQUESTS) / 2);
@@ -432,9 +443,9 @@ public record Limits(
 
   /**
    * Returns how long a partly received message may go without new data before it counts as stuck.
-   * It is 200 ms plus twice {@code arrivedFor}, and at most 1 s. While a large message is arriving,
-   * the client assumes that overdue responses are queued behind it. Once the message is stuck,
-   * those responses count against the member again.
+   * It grows by twice {@code arrivedFor}, and is at least 200 ms, at most 1 s. While a large
+   * message is arriving, the client assumes that overdue responses are queued behind it. Once the
+   * message is stuck, those responses count against the member again.
    *
    * @param arrivedFor how long the message had been arriving before the data stopped
    */
@@ -622,9 +633,10 @@ public record Limits(
     public static final long EVICTION = millis(1_000);
 
     /**
-     * How long a stream may be stuck at a faulty member before the client cancels it. Until then
-     * the client only advises a failover, and the owner of the stream may choose to stay, for
-     * example because a watch could not resume elsewhere.
+     * How long a stream may be stuck at a faulty member, counted from the first sign of the fault,
+     * before the client cancels it. Until then the client only advises a failover, and the owner of
+     * the stream may choose to stay, for example because a watch could not resume elsewhere. A
+     * longer {@link #streamBackoff} can postpone both the advice and the cancellation.
      */
     public static final long HUNG_STREAM = millis(10_000);
 
@@ -709,8 +721,10 @@ public record Limits(
     public static final Budget.Terms PROBES = new Budget.Terms(20, millis(200));
 
     /**
-     * The budget for sending a probe a third time or more. Responses refill it, and time alone adds
-     * only one token per minute, so a load balancer that answers nothing gets few extra requests.
+     * The budget for the third and later copies of a probe. Responses refill it, and time alone
+     * adds only one token per minute, so a load balancer that answers nothing gets few extra
+     * requests. The second copy is free, so that a probe can still reach a healthy member and
+     * refill an empty budget.
      */
     public static final Budget.Terms PROBE_REPEATS = new Budget.Terms(12, IDLE);
 
@@ -868,8 +882,8 @@ public record Limits(
     public static final int READS_IN_A_ROW = 4;
 
     /**
-     * The number of reads that make frequent latency probes worth their cost. Reads at all members
-     * count together, in two rules:
+     * The read count in two rules that save latency probes while the application reads little.
+     * Reads at all members count together.
      *
      * <ul>
      *   <li>A slow member is checked again ahead of schedule only if there have been this many
@@ -881,8 +895,10 @@ public record Limits(
     public static final int FEW_READS = 20;
 
     /**
-     * The average time between two rounds of a latency comparison. It is short enough for several
-     * rounds to fall within one stall of a CPU-throttled member.
+     * The average time between two rounds of a latency comparison. In a round, each member gets one
+     * latency probe. A CPU-throttled member runs in bursts, with pauses in between. This interval
+     * is short enough for one such pause to delay several rounds, and thus to raise the member's
+     * median response time.
      */
     public static final long ROUND = millis(25);
 
@@ -893,9 +909,9 @@ public record Limits(
     public static final int ROUNDS = 8;
 
     /**
-     * The number of rounds that a comparison needs to mark a member as slow if its delay is
-     * constant but small. A busy machine can cause such a delay for a while, so it takes more
-     * evidence.
+     * The number of rounds in the longest comparison. It takes this many to mark a member as slow
+     * if its delay exceeds {@link #distantMargin} but not {@link #stallMargin}. A busy machine can
+     * cause such a small delay for a while, so {@link #ROUNDS} rounds are not enough evidence.
      */
     public static final int MAX_ROUNDS = 32;
 
@@ -947,8 +963,8 @@ public record Limits(
 
     /**
      * Returns the cooldown that replaces {@link #REST} while false alarms have overdrawn the
-     * {@linkplain MoveLimits#HEDGES budget}: 300 ms for each probe of the latest false alarm, at
-     * least 3 s and at most 20 s. It grows with the number of probes because otherwise the probes
+     * {@linkplain MoveLimits#HEDGES budget}: 300 ms for each probe of the latest false alarm, but
+     * at least 3 s, at most 20 s. It grows with the number of probes because otherwise the probes
      * of many clients would cause the very queues that they measure.
      */
     public static long overdrawnRest(int probes) {
@@ -957,8 +973,8 @@ public record Limits(
 
     /**
      * Returns how long a read may take before it is overdue, so that it may be hedged and may start
-     * a latency comparison. This is twice the 99th percentile of the member's recent reads, at
-     * least 10 ms and at most 16 s.
+     * a latency comparison. This is twice the 99th percentile of the member's recent reads, but at
+     * least 10 ms, at most 16 s.
      *
      * <p>Reads that have waited for an election inflate the percentile. The result therefore
      * exceeds 500 ms only if the last four reads were all slow, and is then at most twice as long
@@ -975,9 +991,10 @@ public record Limits(
     }
 
     /**
-     * Returns by how much a request must exceed {@code longest} to count as stalled. The margin is
-     * {@code longest} plus 10 ms, and at most 1.01 s. For example, if {@code longest} is 5 ms, the
-     * margin is 15 ms, so a request that takes more than 20 ms has stalled.
+     * Returns the margin that the caller adds to {@code longest} to find stalled requests. A
+     * request has stalled if it takes more than twice {@code longest} plus 10 ms, for example more
+     * than 20 ms if {@code longest} is 5 ms (a margin of 15 ms). The margin is at least 10 ms, at
+     * most 1.01 s.
      *
      * @param longest the longest response time of the steadiest member, which is the member with
      *     the lowest such maximum
@@ -988,8 +1005,8 @@ public record Limits(
 
     /**
      * Returns by how much a member's shortest response time must exceed {@code shortest} for that
-     * member to count as distant. The margin is half of {@code shortest} plus 1 ms, and at most 501
-     * ms.
+     * member to count as distant. The margin grows by half of {@code shortest}, and is at least 1
+     * ms, at most 501 ms.
      *
      * @param shortest the shortest response time among the compared members
      */
@@ -998,9 +1015,10 @@ public record Limits(
     }
 
     /**
-     * Returns how close a slow member's shortest response time must come to {@code shortest} for
-     * that member to count as near again: from 0.75 ms to at most 251 ms. This margin is smaller
-     * than {@link #distantMargin}, so that the verdict does not flap.
+     * Returns by how much a slow member's shortest response time may exceed {@code shortest} for
+     * that member to count as near again. The margin grows by a quarter of {@code shortest}, and is
+     * at least 0.75 ms, at most 251 ms. It is smaller than {@link #distantMargin}, so that the
+     * verdict does not flap.
      */
     public static long nearMargin(long shortest) {
       return (3 * HOP + min(shortest, MAX_ESTIMATE)) / 4;
