@@ -601,11 +601,11 @@ public class KvClient {
    * has keys under it ends with a slash. If {@code app/db} is also a key itself, the list contains
    * both {@code db} and {@code db/}. A key that equals the prefix is not listed.
    *
-   * <p>The client reads no values. To find a child, it fetches only the first few keys under that
-   * child. The amount of data therefore depends on the number of children, not on the total number
-   * of keys. The listing may need several requests, which share one call timeout. If its revision
-   * is compacted meanwhile, the listing starts again, up to three times. The user needs the
-   * permission to read the whole prefix.
+   * <p>The client reads no values. To find a child, it fetches the first keys under that child, and
+   * skips the rest. The amount of data is therefore limited by the number of children, however many
+   * keys are under them. The listing may need several requests, which share one call timeout. If
+   * its revision is compacted meanwhile, the listing starts again, up to three times. The user
+   * needs the permission to read the whole prefix.
    *
    * @param prefix should end with a slash, because the client does not add one. With the prefix
    *     {@code app}, the rest of the key {@code app/name} is {@code /name}, so the child is listed

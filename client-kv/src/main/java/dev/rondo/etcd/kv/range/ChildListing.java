@@ -5,7 +5,6 @@ import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>etcd has no such request, so this class reads keys-only pages at one revision. If a page ends
  * among the descendants of a child, the next page starts after the last of those descendants.
+ * {@link UnlistedKeys} keeps the requested ranges small enough for etcd to count quickly.
  *
  * <p>Each step starts when the previous page has arrived, so the fields need no lock.
  */
@@ -42,11 +42,25 @@ public final class ChildListing extends OperationFuture<List<String>> {
   private static final long KEYS_PER_RECENT_CHILD = 32;
 
   /**
-   * Allows the next page at least this many keys for each child that has been found so far. etcd
-   * counts all remaining keys for every request, so one request for each of thousands of children
-   * would cost it far more than larger pages do.
+   * Allows the next page at least this many keys for each child that has been found so far. One
+   * round trip for each of thousands of children would take far longer than larger pages do.
    */
   private static final long KEYS_PER_KNOWN_CHILD = 2;
+
+  private static final PageSize FIRST_PAGE =
+      PageSize.first(Integer.MAX_VALUE).atMost(KEYS_PER_RECENT_CHILD);
+
+  /**
+   * A range with up to this many keys is never split. etcd counts them in about a millisecond,
+   * which is no more than the extra request would take.
+   */
+  private static final long MIN_KEYS_TO_SPLIT = 10_000;
+
+  /**
+   * A range is split only if it has this many times more keys than the next page. etcd counts about
+   * this many keys in the time that it takes to read one.
+   */
+  private static final long COUNTED_KEYS_PER_READ_KEY = 20;
 
   /**
    * How often a listing starts again because its revision has been compacted. If that keeps
@@ -59,6 +73,8 @@ public final class ChildListing extends OperationFuture<List<String>> {
   private final Bytes prefix;
   private final List<String> names = new ArrayList<>();
   private Runnable onEnd = () -> {}; // lets a graceful close continue
+  private UnlistedKeys unlisted;
+  private PageSize pageSize = FIRST_PAGE;
   private int restarts;
   private Bytes lastName = Bytes.EMPTY;
   private Revision revision = Revision.NONE; // until the first page has arrived
@@ -68,6 +84,7 @@ public final class ChildListing extends OperationFuture<List<String>> {
     this.reader = new RangeReader(calls, namespace, OPERATION);
     this.deadline = new SharedDeadline(calls.followUp(), OPERATION);
     this.prefix = prefix;
+    this.unlisted = new UnlistedKeys(prefix);
   }
 
   /** Starts to list the children of {@code prefix}, which is relative to the namespace. */
@@ -91,11 +108,14 @@ public final class ChildListing extends OperationFuture<List<String>> {
     names.clear();
     lastName = Bytes.EMPTY;
     revision = Revision.NONE;
-    read(KeyRange.prefix(prefix), PageSize.first(Integer.MAX_VALUE).atMost(KEYS_PER_RECENT_CHILD));
+    unlisted = new UnlistedKeys(prefix);
+    pageSize = FIRST_PAGE;
+    readNextPage();
   }
 
-  private void read(KeyRange rest, PageSize size) {
-    var page = reader.with(deadline.calls()).read(rest, revision, size, /* isKeysOnly= */ true);
+  private void readNextPage() {
+    RangeReader timed = reader.with(deadline.calls());
+    var page = timed.read(unlisted.first(), revision, pageSize, /* isKeysOnly= */ true);
     var unused = step(page).whenComplete(this::pageEnded);
   }
 
@@ -138,14 +158,27 @@ public final class ChildListing extends OperationFuture<List<String>> {
         lastName = name;
       }
     }
-    KeyRange rest = withoutDescendants(page.rest());
-    if (rest == null) {
-      finish(List.copyOf(names), null);
-      return;
+    unlisted.advanceTo(page.rest());
+    if (!page.isLast()) {
+      planNextPage(page, names.size() - before);
     }
-    long recent = Math.max(1, names.size() - before);
-    long limit = Math.max(KEYS_PER_RECENT_CHILD * recent, KEYS_PER_KNOWN_CHILD * names.size());
-    read(rest, page.nextSize().atMost(limit));
+    if (unlisted.isEmpty()) {
+      finish(List.copyOf(names), null);
+    } else {
+      readNextPage();
+    }
+  }
+
+  /** Chooses the size and the range of the next request after a page that was full. */
+  private void planNextPage(Page page, int newChildren) {
+    long limit =
+        Math.max(
+            KEYS_PER_RECENT_CHILD * Math.max(1, newChildren), KEYS_PER_KNOWN_CHILD * names.size());
+    pageSize = page.nextSize().atMost(limit);
+    if (!lastName.isEmpty() && lastName.at(lastName.size() - 1) == SEPARATOR) {
+      long affordable = Math.max(MIN_KEYS_TO_SPLIT, COUNTED_KEYS_PER_READ_KEY * pageSize.keys());
+      unlisted.skipDescendants(lastName, /* shouldSplit= */ page.count() > affordable);
+    }
   }
 
   /** Returns the part of {@code key} after the prefix, up to and including the first separator. */
@@ -170,15 +203,6 @@ public final class ChildListing extends OperationFuture<List<String>> {
           null);
     }
     return name.utf8();
-  }
-
-  /** Returns the keys in {@code rest} that are not under the last child; null if there are none. */
-  private @Nullable KeyRange withoutDescendants(@Nullable KeyRange rest) {
-    if (rest == null || lastName.isEmpty() || lastName.at(lastName.size() - 1) != SEPARATOR) {
-      return rest;
-    }
-    KeyRange descendants = KeyRange.prefix(prefix.append(lastName));
-    return KeyRanges.minus(rest, descendants).stream().findFirst().orElse(null);
   }
 
   private void finish(@Nullable List<String> result, @Nullable Throwable failure) {

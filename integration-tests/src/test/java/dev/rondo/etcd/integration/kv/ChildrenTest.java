@@ -145,6 +145,17 @@ class ChildrenTest {
     assertThat(pages.count()).isLessThan(125);
   }
 
+  /** With one range for all remaining keys, etcd would count each key about 100 times. */
+  @Test
+  void doesNotMakeEtcdCountAllKeysAgainForEachChild() {
+    put(100_000, i -> "users/%03d/%d".formatted(i % 200, i));
+
+    assertThat(kv.children("users/"))
+        .isEqualTo(IntStream.range(0, 200).mapToObj("%03d/"::formatted).toList());
+
+    assertThat(pages.countedKeys()).isLessThan(25 * 100_000);
+  }
+
   @Test
   void readsAllPagesAtTheRevisionOfTheFirst() {
     CompletableFuture<List<String>> listing = startAndHoldFirstPage();

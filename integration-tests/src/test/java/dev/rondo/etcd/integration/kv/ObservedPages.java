@@ -28,6 +28,11 @@ final class ObservedPages implements ClientInterceptor {
     return pages.stream().mapToInt(RangeResponse::getKvsCount).sum();
   }
 
+  /** Returns how many keys etcd has counted for all pages together. */
+  long countedKeys() {
+    return pages.stream().mapToLong(RangeResponse::getCount).sum();
+  }
+
   int bytes() {
     return pages.stream().mapToInt(RangeResponse::getSerializedSize).sum();
   }
