@@ -70,7 +70,7 @@ public final class ConnectionBuilder<T> {
   private PickPolicy policy = PickPolicy.QUICKEST;
   private LivenessSettings liveness = LivenessSettings.DEFAULT;
   private @Nullable Duration heartbeat; // null for the default
-  private Duration connectTimeout = Duration.ofSeconds(3);
+  private Duration connectTimeout = ConnectionSettings.DEFAULT_CONNECT_TIMEOUT;
   private int maxConnectionsPerEndpoint = 7;
   private GrpcTuning tuning = GrpcTuning.builder().build();
   private @Nullable UserCredentials userCredentials;

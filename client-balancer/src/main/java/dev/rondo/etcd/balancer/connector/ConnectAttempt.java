@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.connector;
 
+import static dev.rondo.etcd.balancer.connector.ConnectionSettings.DEFAULT_CONNECT_TIMEOUT;
+
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -27,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If the host has only one address and the server there does not respond, further connections to
  * that address may be opened in the same staggered way. The address may belong to a load balancer
  * that has routed the first connection to a frozen member.
+ *
+ * <p>If the application has raised the connect timeout, the attempt also opens a <em>spare</em>
+ * connection every 3 s, which replaces the previous spare. The first connections may be stuck
+ * permanently, for example in a proxy, and must not delay the recovery for the whole timeout.
  *
  * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
  * or the failure. Runs in gRPC's synchronization context, except for the host lookup.
@@ -59,6 +65,9 @@ final class ConnectAttempt {
 
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");
+
+  private static final Status SPARE_REPLACED =
+      Status.UNAVAILABLE.withDescription("a newer connection attempt has replaced this one");
 
   private static final ConnectFailure LOOKUP_LOST =
       ConnectFailure.of(
@@ -96,6 +105,9 @@ final class ConnectAttempt {
   private @Nullable Timer next; // checks the lookup, or tries the next address
   private @Nullable ConnectFailure failure; // the most informative failure so far
   private int repeats; // how many extra connections may be opened if the only address hangs
+  private @Nullable AddressAttempt spare; // in flight, but not in tried
+  private @Nullable Timer nextSpare;
+  private int spares; // how many have been started
   private boolean isOver;
   private volatile boolean isLookingUp;
 
@@ -170,9 +182,32 @@ final class ConnectAttempt {
     repeats = untried.size() == 1 ? repeats : 0;
     if (untried.isEmpty()) {
       fail(NOTHING_TO_TRY);
-    } else {
-      tryNext();
+      return;
     }
+    Duration timeout = context.channel().settings().connectTimeout();
+    if (timeout.compareTo(DEFAULT_CONNECT_TIMEOUT) > 0) {
+      nextSpare = context.timers().schedule(this::replaceSpare, DEFAULT_CONNECT_TIMEOUT);
+    }
+    tryNext();
+  }
+
+  /** Starts a new spare connection. The spares take turns among the addresses that still hang. */
+  private void replaceSpare() {
+    if (spare != null) {
+      spare.cancel(SPARE_REPLACED);
+    }
+    nextSpare = context.timers().schedule(this::replaceSpare, DEFAULT_CONNECT_TIMEOUT);
+    SocketAddress address = tried.get(spares++ % tried.size()).address();
+    spare = new AddressAttempt(pool, address, goal == ConnectGoal.SOLE_CONNECTION, this);
+    spare.start();
+  }
+
+  /** Forgets an attempt at one address that has ended. */
+  private void remove(AddressAttempt attempt) {
+    if (attempt.equals(spare)) {
+      spare = null;
+    }
+    tried.remove(attempt);
   }
 
   private void tryNext() {
@@ -202,7 +237,7 @@ final class ConnectAttempt {
 
   /** Replaces a cancelled attempt with a new attempt at the same address. */
   void restart(AddressAttempt attempt) {
-    tried.remove(attempt);
+    remove(attempt);
     untried.add(attempt.address());
     tryNext();
   }
@@ -212,7 +247,7 @@ final class ConnectAttempt {
    * and hands the connection to the owner.
    */
   void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
-    tried.remove(attempt);
+    remove(attempt);
     cancel(NOT_NEEDED);
     if (goal == ConnectGoal.SOLE_CONNECTION) {
       pool.addresses().tried(attempt.address());
@@ -225,7 +260,7 @@ final class ConnectAttempt {
    * informative failure once all addresses have failed.
    */
   void failed(AddressAttempt attempt, ConnectFailure why) {
-    tried.remove(attempt);
+    remove(attempt);
     if (failure == null || why.weight() >= failure.weight()) {
       failure = why;
     }
@@ -251,6 +286,10 @@ final class ConnectAttempt {
   void cancel(Status why) {
     isOver = true;
     Timer.stop(next);
+    Timer.stop(nextSpare);
     tried.forEach(attempt -> attempt.cancel(why));
+    if (spare != null) {
+      spare.cancel(why);
+    }
   }
 }

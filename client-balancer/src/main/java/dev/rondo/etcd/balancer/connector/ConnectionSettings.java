@@ -47,4 +47,7 @@ public record ConnectionSettings(
     @Nullable SrvDomain srvDomain,
     String userAgent,
     @Nullable DropInSettings dropIn,
-    @Nullable Environment environment) {}
+    @Nullable Environment environment) {
+  /** Enough for the handshakes with a member on another continent, even if a packet is lost. */
+  public static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(3);
+}

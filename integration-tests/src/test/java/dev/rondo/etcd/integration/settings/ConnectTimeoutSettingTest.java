@@ -66,6 +66,25 @@ class ConnectTimeoutSettingTest {
   }
 
   @Test
+  void aLongTimeoutDoesNotDelayTheRecoveryFromAConnectionThatIsStuck() {
+    proxy.blackhole();
+    try (Etcd etcd =
+        Etcd.builder()
+            .endpoints(proxy.authority())
+            .maxConnectionsPerEndpoint(1)
+            .connectTimeout(Duration.ofHours(1))
+            .build()) {
+      await().until(() -> proxy.accepted() > 0);
+      proxy.forget();
+      proxy.heal();
+
+      etcd.awaitReady(PATIENCE);
+
+      assertThat(proxy.accepted()).isGreaterThan(1);
+    }
+  }
+
+  @Test
   void rejectsATimeoutOutsideItsRangeWhenItIsSet() {
     String rule = "connectTimeout must be between 100 ms and 1 h, but was ";
 
