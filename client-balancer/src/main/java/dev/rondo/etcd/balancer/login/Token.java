@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import io.grpc.Metadata;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -201,7 +202,8 @@ public final class Token {
     if (avoidedUntilAge.isEmpty()) {
       return member -> false;
     }
-    Map<MemberKey, Long> snapshot = Map.copyOf(avoidedUntilAge);
+    Map<MemberKey, Long> snapshot =
+        new HashMap<>(avoidedUntilAge); // Map.copyOf can fail if it changes
     return member -> age() < snapshot.getOrDefault(member, Long.MIN_VALUE);
   }
 
