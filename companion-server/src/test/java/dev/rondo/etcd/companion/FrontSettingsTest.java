@@ -111,7 +111,8 @@ class FrontSettingsTest {
       builder.front(CONNECTIONS, port).member(0, member -> member.listen("127.0.0.1", port));
 
       assertThatThrownBy(builder::start)
-          .hasMessageEndingWith("this port is configured more than once");
+          .hasMessageEndingWith(
+              "this port is configured more than once; give each URL its own port");
       assertThatThrownBy(() -> builder.front(REQUESTS, 65_536))
           .hasMessage("port must be 0 to 65535, but was 65536");
     }

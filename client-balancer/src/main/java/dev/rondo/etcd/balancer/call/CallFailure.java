@@ -186,7 +186,7 @@ record CallFailure(
     if (!calls.context().channel().awaitsLeader()) {
       String detail =
           calls.withReasonOr(
-              "Call awaitReady first, or use a longer timeout",
+              "The client may still be connecting; use a longer timeout",
               "the request could not be sent within " + timeout,
               null);
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);

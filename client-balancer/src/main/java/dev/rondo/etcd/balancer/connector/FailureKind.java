@@ -22,9 +22,7 @@ public enum FailureKind {
   PROXY_DOWN(false, "Check that the proxy is running at that address"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
   REFUSED(false, "Check that etcd is running at that address; its client port is usually 2379"),
-  UNRESPONSIVE(
-      false,
-      "Check the address, the firewall and the member; on a very slow network, raise connectTimeout"),
+  UNRESPONSIVE(false, "Check the address, the firewall and the member"),
   UNKNOWN_HOST(true, "Correct the host name, or wait for it with awaitReady(...)"),
   WRONG_SCHEME(true, "Change the scheme of the endpoints"),
   NOT_ETCD(true, "Use one of etcd's --advertise-client-urls"),

@@ -152,9 +152,9 @@ final class DamagedFilesTest {
   @CsvSource({
     "format=3, format=4, 'it has storage format 4, but this version of the companion reads only"
         + " formats 1 to 3; use a newer version of the companion'",
-    "format=3, format=1, companion.properties is damaged" + RESTORE,
-    "founders=1, founders=2, companion.properties is damaged" + RESTORE,
-    "entries=5, entries=4, companion.properties is damaged" + RESTORE
+    "format=3, format=1, 'companion.properties is damaged" + RESTORE + "'",
+    "founders=1, founders=2, 'companion.properties is damaged" + RESTORE + "'",
+    "entries=5, entries=4, 'companion.properties is damaged" + RESTORE + "'"
   })
   void rejectsAnAlteredIdentityFileOrANewerFormat(String before, String after, String reason)
       throws IOException {

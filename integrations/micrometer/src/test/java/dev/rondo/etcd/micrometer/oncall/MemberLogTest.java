@@ -114,7 +114,7 @@ class MemberLogTest {
 
       assertThat(lines())
           .filteredOn(
-              line -> line.contains("member")) // the first connection may fail, which is an outage
+              line -> line.contains("member ")) // the first connection may fail, which is an outage
           .hasSize(2)
           .allMatch(line -> line.contains(follower.endpoint()))
           .last()
