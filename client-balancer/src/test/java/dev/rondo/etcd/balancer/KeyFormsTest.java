@@ -405,8 +405,8 @@ class KeyFormsTest {
     assertThatThrownBy(() -> Tls.builder().trustStore(store, PASSWORD))
         .hasMessage(
             store
-                + " must hold certificates that are marked as trusted, but has none (keytool"
-                + " -importcert marks them)");
+                + " must hold certificates that are marked as trusted, but has no certificate with"
+                + " that mark; add the CA certificate with keytool -importcert, which marks it");
     assertThatThrownBy(() -> Tls.builder().keyStore(certificate, PASSWORD))
         .hasMessage(
             certificate

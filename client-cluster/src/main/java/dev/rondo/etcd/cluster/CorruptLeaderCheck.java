@@ -110,7 +110,8 @@ final class CorruptLeaderCheck implements AutoCloseable {
     if (otherVoters.isEmpty()) {
       log.warn(
           "the new member will copy the data of {} during a CORRUPT alarm, because the cluster has"
-              + " no other voter. If that data is damaged, restore a backup",
+              + " no other voter. The replacement continues; if that data is damaged, restore a"
+              + " backup",
           leaving.name());
       return;
     }

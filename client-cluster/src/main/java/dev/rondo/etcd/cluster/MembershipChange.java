@@ -178,8 +178,8 @@ final class MembershipChange implements AutoCloseable {
       throw new IllegalArgumentException(
           "peerUrl must differ from the URL of the member to be replaced, but was "
               + peerUrl
-              + ". To reuse the URL, for example after the loss of a disk, call remove first, and"
-              + " then replace");
+              + ". To reuse the URL, for example after the loss of a disk, call remove first with"
+              + " the old member's ID, and then call replace again with the same arguments");
     }
     long voters = members.stream().filter(MembershipChange::isVoter).count();
     if (isVoter(joining) && voters % 2 == 1 && !history.hasReplacement(leaving.id(), peerUrl)) {

@@ -206,7 +206,8 @@ public final class Counter {
    */
   public long next(int block) {
     if (block < 1) {
-      throw new IllegalArgumentException("block must be at least 1, but was " + block);
+      throw new IllegalArgumentException(
+          "block must be at least 1, but was " + block + "; it is the number of IDs to reserve");
     }
     lock.lock();
     try {

@@ -130,7 +130,7 @@ public final class Election {
           OPERATION,
           "the leadership was lost before the task ended: "
               + loss.reason()
-              + ". Call lead again to rejoin the election",
+              + ". The task's work is not rolled back; call lead again to rejoin the election",
           loss.thrown());
     }
   }

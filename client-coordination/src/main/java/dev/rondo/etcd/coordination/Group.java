@@ -98,9 +98,10 @@ public final class Group implements AutoCloseable {
     }
     if (!hasWarned.getAndSet(ignored != null) && ignored != null) {
       log.warn(
-          "a group ignores {}, because that key has no lease or no member name. Delete the key;"
-              + " if its member is still running, that member then rejoins. To edit a member's"
-              + " value, use etcdctl put --ignore-lease",
+          "a group ignores {}, because that key has no lease or no member name. If it is a"
+              + " member's key, delete it, and the member rejoins if it is still running; move"
+              + " other data out of the group's prefix. To edit a member's value, use etcdctl put"
+              + " --ignore-lease",
           KeyRange.key(ignored));
     }
     return found;

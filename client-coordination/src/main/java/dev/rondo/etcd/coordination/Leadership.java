@@ -49,7 +49,9 @@ public final class Leadership extends HeldLock {
   public boolean stopAndJoin(Thread worker, Runnable stop) {
     Objects.requireNonNull(stop, "stop");
     if (Objects.requireNonNull(worker, "worker").equals(Thread.currentThread())) {
-      throw new IllegalArgumentException("worker must not be the calling thread");
+      throw new IllegalArgumentException(
+          "worker must not be the calling thread, because stopAndJoin waits for that thread to"
+              + " end");
     }
     stop.run();
     return monitor(worker).join();

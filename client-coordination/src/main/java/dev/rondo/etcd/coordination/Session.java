@@ -334,7 +334,7 @@ public final class Session implements AutoCloseable {
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
         operation,
-        "the session has ended meanwhile"
+        "the session has ended during this call"
             + endReason().map(reason -> ": " + reason).orElse("")
             + advice,
         null);

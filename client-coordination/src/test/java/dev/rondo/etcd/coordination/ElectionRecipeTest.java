@@ -129,7 +129,9 @@ class ElectionRecipeTest extends TwoProcesses {
     Leadership leadership = first.election("a").campaign("first", FOREVER);
 
     assertThatThrownBy(() -> leadership.stopAndJoin(Thread.currentThread(), () -> {}))
-        .hasMessage("worker must not be the calling thread");
+        .hasMessage(
+            "worker must not be the calling thread, because stopAndJoin waits for that thread to"
+                + " end");
   }
 
   private static EtcdException failure(Code code) {

@@ -142,9 +142,9 @@ final class KeptLeaseHandle implements KeptLease {
     Duration most = ttl().dividedBy(3);
     if (before.isNegative() || before.compareTo(most) > 0) {
       throw new IllegalArgumentException(
-          "'before' must be between 0 s and a third of the TTL ("
+          "'before' must be between 0 s and "
               + DurationText.of(most)
-              + "), but was "
+              + " (a third of the TTL), but was "
               + DurationText.of(before)
               + "; a larger value could trigger the listener while renewals are still on time");
     }

@@ -240,8 +240,8 @@ final class RenewedLease implements LeaseRegistry.Keeper {
         RenewalStreams.failure(
             Code.UNAVAILABLE,
             endpoint,
-            "the member confirmed the renewal, but may be a deposed leader because it has not shown"
-                + " that it has a quorum; retrying"));
+            "the member confirmed the renewal, but has not shown that it has a quorum, so it may be"
+                + " a deposed leader whose confirmation is not valid; the client renews again"));
     renewal.renewLater();
   }
 

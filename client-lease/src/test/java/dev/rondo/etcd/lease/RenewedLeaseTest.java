@@ -340,7 +340,7 @@ class RenewedLeaseTest {
     assertThatThrownBy(() -> lease.onNearExpiry(ofSeconds(5), () -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "'before' must be between 0 s and a third of the TTL (4 s), but was 5 s; a larger"
+            "'before' must be between 0 s and 4 s (a third of the TTL), but was 5 s; a larger"
                 + " value could trigger the listener while renewals are still on time");
   }
 

@@ -21,7 +21,8 @@ public abstract class BytesAccess<B> {
   public static void grant(BytesAccess<?> access) {
     if (granted != null) {
       throw new IllegalStateException(
-          "grant() was already called; only Bytes may call it, and only once");
+          "internal error: BytesAccess.grant was called twice; this is a bug in Rondo, unless"
+              + " the application has called this internal method");
     }
     granted = access;
   }

@@ -174,7 +174,8 @@ public record GrpcCalls(
     if (member.isNone()) {
       throw new IllegalArgumentException(
           "member must be a valid member ID, but was 0"
-              + " (etcd's grpc-proxy lists members with ID 0)");
+              + " (etcd's grpc-proxy lists members with ID 0; to address a member by its ID,"
+              + " connect to the members directly)");
     }
     if (memberWithId(member.value()).isEmpty()) {
       context.channel().lookAgain();

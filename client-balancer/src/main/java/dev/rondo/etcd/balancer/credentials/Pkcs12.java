@@ -34,8 +34,8 @@ public final class Pkcs12 {
     if (trusted.isEmpty()) {
       throw new IllegalArgumentException(
           file
-              + " must hold certificates that are marked as trusted, but has none (keytool"
-              + " -importcert marks them)");
+              + " must hold certificates that are marked as trusted, but has no certificate with"
+              + " that mark; add the CA certificate with keytool -importcert, which marks it");
     }
     return trusted;
   }

@@ -140,7 +140,11 @@ public record Rpc<Q, R>(
       MethodDescriptor<P, S> same, Function<S, ResponseHeader> itsHeader) {
     if (!same.getFullMethodName().equals(method.getFullMethodName())) {
       throw new IllegalArgumentException(
-          "method must be " + method.getFullMethodName() + ", but was " + same.getFullMethodName());
+          "internal error: method must be "
+              + method.getFullMethodName()
+              + ", but was "
+              + same.getFullMethodName()
+              + "; this is a bug in Rondo");
     }
     return new Rpc<>(
         operation, same, itsHeader, kind, traits, Function.identity(), maxResponseBytes);

@@ -155,8 +155,9 @@ final class MemberLog {
     return calls
         + switch (sample.verdict()) {
           case NOT_CONNECTED ->
-              ", and the client keeps trying to connect. Check the member and the network to it";
-          case SILENT -> ". Check the member and the network to it";
+              ", and the client keeps trying to connect. Check the member and the network path"
+                  + " to it";
+          case SILENT -> ". Check the member and the network path to it";
           case NO_QUORUM, ISOLATED ->
               ". Check the member's disk and its connections to the other members";
           case STALE -> ". Check this client's network and the load on etcd";

@@ -159,7 +159,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
           operation(),
           lost.revision(),
           true,
-          "the response to its batch could not be reconstructed",
+          "the client sent the call as part of a batch, and could not reconstruct the response",
           lost);
     }
     var call = EtcdException.Call.of(operation(), shared);

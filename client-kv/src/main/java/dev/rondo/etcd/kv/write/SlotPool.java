@@ -237,8 +237,9 @@ final class SlotPool implements BeforeClose {
   void warnOfPlainDeletes() {
     if (!hasWarned.getAndSet(true)) {
       log.warn(
-          "etcd has no space left for slots, so deletes are sent without exactlyOnce and may end"
-              + " with an unknown outcome. Compact the history, defragment each member, and disarm the alarm");
+          "etcd has no space left for slots (the helper keys for exactlyOnce), so deletes are sent"
+              + " without exactlyOnce and may end with an unknown outcome. Compact the history,"
+              + " defragment each member, and disarm etcd's NOSPACE alarm");
     }
   }
 

@@ -75,7 +75,9 @@ final class AuthResponses {
       case ROLE_REVOKE_PERMISSION ->
           AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build();
       case REQUEST_NOT_SET ->
-          throw new IllegalStateException("the auth command contains no request");
+          throw new IllegalStateException(
+              "internal error: the auth command contains no request; this is a bug in the"
+                  + " companion");
     };
   }
 }

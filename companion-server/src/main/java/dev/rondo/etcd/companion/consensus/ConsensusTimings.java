@@ -24,12 +24,14 @@ public record ConsensusTimings(
 
   public ConsensusTimings {
     if (electionMin.compareTo(electionMax) > 0) {
-      throw new IllegalArgumentException("electionMin is above electionMax");
+      throw new IllegalArgumentException(
+          "internal error: electionMin is above electionMax; this is a bug in the companion");
     }
     if (heartbeat.multipliedBy(2).compareTo(electionMin) > 0) {
       throw new IllegalArgumentException(
-          "heartbeat must be at most half of electionMin (%s), but was %s"
-              .formatted(UnitText.duration(electionMin), UnitText.duration(heartbeat)));
+          "internal error: heartbeat must be at most half of electionMin (%s), but was %s"
+                  .formatted(UnitText.duration(electionMin), UnitText.duration(heartbeat))
+              + "; this is a bug in the companion");
     }
   }
 

@@ -59,9 +59,11 @@ final class InFlightCall<C, R> {
 
   void lose() {
     if (where.compareAndSet(DeliveryState.OUTBOUND, DeliveryState.LOST)) {
-      land(null, new NotDeliveredException("the request was not delivered on the link " + link));
+      land(
+          null,
+          new NotDeliveredException("the request between members " + link + " was not delivered"));
     } else {
-      land(null, new AnswerLostException("the response on the link " + back + " was lost"));
+      land(null, new AnswerLostException("the response between members " + back + " was lost"));
     }
   }
 

@@ -78,7 +78,9 @@ public final class Network<C> implements AutoCloseable {
   public void attach(long member, C callee) {
     if (attached.putIfAbsent(member, callee) != null) {
       throw new IllegalStateException(
-          "member " + Long.toHexString(member) + " is attached already");
+          "internal error: member "
+              + Long.toHexString(member)
+              + " is attached already; this is a bug in the companion");
     }
   }
 

@@ -110,7 +110,7 @@ final class JournalReader {
   private void checkEnd(String name, long intact, long expected) throws IOException {
     if (lastIndex < expected) {
       throw new IOException(
-          "%s is damaged at byte %s: the journal ends with entry %s, but it had %s entries"
+          "%s is damaged at byte %s: the journal ends with entry %s, but should reach entry %s"
                   .formatted(name, intact, lastIndex, expected)
               + DataDirectory.DAMAGE_ADVICE);
     }

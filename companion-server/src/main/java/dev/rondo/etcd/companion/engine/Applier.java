@@ -96,7 +96,10 @@ final class Applier {
       case TXN -> rights.check(command.getTxn());
       case LEASE_REVOKE -> rights.checkRevoke(command.getLeaseRevoke().getID());
       case AUTH -> rights.check(command.getAuth());
-      default -> throw new IllegalStateException("no permissions apply to this command");
+      default ->
+          throw new IllegalStateException(
+              "internal error: no permissions apply to this command; this is a bug in the"
+                  + " companion");
     }
   }
 
@@ -116,7 +119,9 @@ final class Applier {
       case MEMBER_PROMOTE -> members.promote(command.getMemberPromote());
       case MEMBER_PUBLISH -> members.publish(command.getMemberPublish());
       case AUTH -> auth.apply(index, command.getAuth(), responseHeaders.now());
-      case CHANGE_NOT_SET -> throw new IllegalStateException("the command contains no change");
+      case CHANGE_NOT_SET ->
+          throw new IllegalStateException(
+              "internal error: the command contains no change; this is a bug in the companion");
     };
   }
 

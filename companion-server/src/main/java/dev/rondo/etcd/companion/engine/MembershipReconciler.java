@@ -122,7 +122,11 @@ final class MembershipReconciler implements AutoCloseable {
 
   private void changed(Configuration next, @Nullable Throwable failure) {
     if (failure != null) {
-      log.info("cannot change the Raft membership to {}: {}", next, failure.toString());
+      log.info(
+          "cannot change the Raft membership to {}: {}. The leader tries again if the change is"
+              + " still needed",
+          next,
+          failure.toString());
       announced.removeAll(next.learners()); // running members announce themselves again
     }
     isChanging.set(false);

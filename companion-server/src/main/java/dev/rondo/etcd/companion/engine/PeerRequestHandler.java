@@ -58,6 +58,7 @@ final class PeerRequestHandler {
     if (FutureFailures.cause(failure) instanceof EtcdErrorException refused) {
       return PeerResponse.newBuilder().setRefusal(refused.error().name()).build();
     }
-    throw new IllegalStateException("a peer's request failed", failure);
+    throw new IllegalStateException(
+        "cannot handle a request from another member; see the cause", failure);
   }
 }

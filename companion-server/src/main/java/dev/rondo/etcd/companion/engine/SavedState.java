@@ -48,11 +48,15 @@ final class SavedState {
     if (magic == MAGIC) {
       var accounts = StoredAccounts.parseDelimitedFrom(in);
       if (accounts == null) {
-        throw new IOException("the snapshot is truncated: its users and roles are missing");
+        throw new IOException(
+            "internal error: the snapshot ends before its users and roles; this is probably a bug"
+                + " in the companion");
       }
       auth.load(accounts);
     } else if (magic != MAGIC_WITHOUT_ACCOUNTS) {
-      throw new IOException("the data is not a snapshot of a member's state");
+      throw new IOException(
+          "internal error: the data is not a snapshot of a member's state; this is probably a bug"
+              + " in the companion");
     }
     members.load(in);
     leases.load(in);

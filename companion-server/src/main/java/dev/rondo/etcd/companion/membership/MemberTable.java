@@ -95,7 +95,9 @@ record MemberTable(
     var members = MemberListResponse.newBuilder();
     var raised = AlarmResponse.newBuilder();
     if (!members.mergeDelimitedFrom(in) || !raised.mergeDelimitedFrom(in)) {
-      throw new EOFException("the saved member table is truncated");
+      throw new EOFException(
+          "internal error: the saved member table is truncated; this is probably a bug in the"
+              + " companion");
     }
     var alarms = noAlarms();
     alarms.addAll(raised.getAlarmsList());

@@ -84,7 +84,8 @@ final class RequestLimit implements ServerInterceptor {
     try {
       return message instanceof KnownLength ? message.available() : 0;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot tell the size of a message in memory", e);
+      throw new UncheckedIOException(
+          "internal error: cannot tell the size of a request; this is a bug in the companion", e);
     }
   }
 }

@@ -77,7 +77,9 @@ final class SnapshotFormat {
     var checked = new CheckedInputStream(from, new CRC32C());
     var in = new DataInputStream(checked);
     if (in.readInt() != MAGIC) {
-      throw new IOException("the data is not a snapshot of the key-value store");
+      throw new IOException(
+          "internal error: the data is not a snapshot of the key-value store; this is probably a"
+              + " bug in the companion");
     }
     long floor = in.readLong();
     long revision = in.readLong();
@@ -142,6 +144,8 @@ final class SnapshotFormat {
   }
 
   private static IOException damaged() {
-    return new IOException("the snapshot of the key-value store is damaged");
+    return new IOException(
+        "internal error: the snapshot of the key-value store is damaged; this is probably a bug in"
+            + " the companion");
   }
 }

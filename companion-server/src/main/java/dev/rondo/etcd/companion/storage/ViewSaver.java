@@ -21,7 +21,9 @@ final class ViewSaver implements Store.Saver {
   @Override
   public void writeTo(OutputStream to) throws IOException {
     if (closed.get()) {
-      throw new IllegalStateException("the store snapshot has already been written or closed");
+      throw new IllegalStateException(
+          "internal error: the store snapshot has already been written or closed; this is a bug in"
+              + " the companion");
     }
     try (this) {
       SnapshotFormat.write(view, hashes.stream().map(Supplier::get).toList(), to);

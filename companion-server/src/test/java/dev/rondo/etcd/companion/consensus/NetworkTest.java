@@ -58,7 +58,7 @@ final class NetworkTest {
 
     assertThatThrownBy(() -> get(call()))
         .isInstanceOf(NotDeliveredException.class)
-        .hasMessage("the request was not delivered on the link 1 -> 2");
+        .hasMessage("the request between members 1 -> 2 was not delivered");
     assertThat(callee.calls).hasValue(0);
   }
 
@@ -167,7 +167,7 @@ final class NetworkTest {
   void rejectsAttachingAMemberTwice() {
     assertThatThrownBy(() -> network.attach(2, callee))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("member 2 is attached already");
+        .hasMessage("internal error: member 2 is attached already; this is a bug in the companion");
   }
 
   private CompletableFuture<String> call() {

@@ -80,7 +80,8 @@ final class DamagedFilesTest {
     assertThatThrownBy(() -> new JournaledLedger(disk))
         .hasMessage(
             REFUSAL
-                + "%s is damaged at byte %d: the journal ends with entry %d, but it had 5 entries"
+                + "%s is damaged at byte %d: the journal ends with entry %d, but should reach"
+                + " entry 5"
                 + RESTORE,
             JOURNAL,
             length / RECORD * RECORD,

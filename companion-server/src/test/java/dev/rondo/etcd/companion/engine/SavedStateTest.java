@@ -118,6 +118,8 @@ class SavedStateTest {
 
     assertThatThrownBy(() -> other.machine.load(50, 4, garbage))
         .isInstanceOf(IOException.class)
-        .hasMessage("the data is not a snapshot of a member's state");
+        .hasMessage(
+            "internal error: the data is not a snapshot of a member's state; this is probably a"
+                + " bug in the companion");
   }
 }

@@ -42,7 +42,7 @@ class BadRevisionTest {
         arguments(
             "data",
             Bytes.utf8("spring.profiles: " + SECRET),
-            "has replaced with spring.config.activate.on-profile"),
+            "no longer supports; rename the property to spring.config.activate.on-profile"),
         arguments(
             "data",
             Bytes.utf8("spring.config.activate.on-cloud-platform: x" + SECRET),

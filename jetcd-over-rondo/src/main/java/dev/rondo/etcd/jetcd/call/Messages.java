@@ -25,7 +25,10 @@ public final class Messages {
     try {
       return parser.parseFrom(message.toByteString());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("the parser does not match the message type", e);
+      throw new IllegalArgumentException(
+          "internal error: cannot convert a protobuf message between jetcd's and Rondo's classes;"
+              + " this is probably a bug in the jetcd bridge",
+          e);
     }
   }
 

@@ -32,7 +32,7 @@ final class BridgedWatch implements Watch {
     requireNonNull(key, "key");
     if (option.withRequireLeader() && !hasWarned.getAndSet(true)) {
       log.warn(
-          "withRequireLeader has no effect over Rondo: if a watch's member has no leader, the watch"
+          "withRequireLeader has no effect with Rondo: if a watch's member has no leader, the watch"
               + " fails over and resumes instead of calling onError. Remove the option, and do not"
               + " rely on onError to detect a missing leader");
     }

@@ -50,7 +50,7 @@ final class UnusedSettings {
     for (Unused setting : UNUSED) {
       if (!Objects.equals(setting.value.apply(builder), setting.value.apply(defaults))) {
         log.warn(
-            "{} has no effect over Rondo: {}. You can remove the setting",
+            "{} has no effect with Rondo: {}. You can remove the setting",
             setting.name,
             setting.instead);
       }
@@ -72,8 +72,8 @@ final class UnusedSettings {
     if (target.isDns()) {
       log.warn(
           "a dns target is one endpoint: the client resolves its name with the system's DNS"
-              + " servers, and connects to each member that it finds. If the name does not have an"
-              + " address for every member, list the members or use dns+srv");
+              + " servers, and connects to each member that it finds. No action is needed if the"
+              + " name has an address for every member; otherwise list the members or use dns+srv");
     }
   }
 
@@ -82,7 +82,8 @@ final class UnusedSettings {
         .anyMatch("https"::equalsIgnoreCase)) {
       log.warn(
           "https endpoints are used without TLS, because no sslContext is set (jetcd does the"
-              + " same). Set an sslContext, or change the endpoints to http");
+              + " same). The traffic is not encrypted; set an sslContext, or change the endpoints"
+              + " to http if the cluster does not use TLS");
     }
   }
 }

@@ -279,8 +279,8 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
           Code.CLOSED,
           WriteOutcome.UNKNOWN,
           OPERATION,
-          "the instance is leaving or has left, or the connection was closed; register it again on"
-              + " an open client",
+          "the instance is leaving or has left, or the connection was closed, so the client no"
+              + " longer keeps the instance listed; register it again on an open client",
           null);
     }
   }
@@ -293,8 +293,9 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
     if (status.state() != State.LEFT) {
       log.warn(
           "an instance may still be listed until its lease expires, because etcd had not confirmed"
-              + " its removal when close() returned: {}, {}. No action is needed if etcd was"
-              + " unreachable; otherwise close registrations before you close the client",
+              + " its removal when close() returned: {}, {}. If the client was closed first, change"
+              + " the application to close its registrations before the client; if etcd was"
+              + " unreachable, no action is needed",
           KeyRange.key(key),
           status);
     }

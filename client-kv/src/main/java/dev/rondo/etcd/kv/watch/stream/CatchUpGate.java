@@ -157,7 +157,9 @@ final class CatchUpGate {
             failure instanceof EtcdException known
                 ? known
                 : stream.failure(
-                    Code.CANCELLED, "cannot check whether the watch's revisions were compacted"));
+                    Code.CANCELLED,
+                    "cannot check whether the watch's revisions were compacted, so the client"
+                        + " restarts the watch"));
       }
     }
     release(placements);

@@ -148,8 +148,9 @@ public final class RatisConsensus implements Consensus {
   public CompletableFuture<Void> propose(ByteString entry) {
     if (entry.isEmpty() || entry.size() > MAX_ENTRY_BYTES) {
       throw new IllegalArgumentException(
-          "an entry must have 1 byte to %s MiB, but had %s bytes"
-              .formatted(MAX_ENTRY_BYTES >> 20, entry.size()));
+          "internal error: a Raft log entry must have 1 byte to %s MiB, but had %s bytes"
+                  .formatted(MAX_ENTRY_BYTES >> 20, entry.size())
+              + "; this is a bug in the companion");
     }
     long leader = leadership().leader();
     if (leader == KnownLeader.NONE) {

@@ -81,7 +81,9 @@ final class RatisProposalTest {
       assertThatIllegalArgumentException()
           .isThrownBy(
               () -> follower.propose(ByteString.copyFrom(new byte[Consensus.MAX_ENTRY_BYTES + 1])))
-          .withMessage("an entry must have 1 byte to 33 MiB, but had 34603009 bytes");
+          .withMessage(
+              "internal error: a Raft log entry must have 1 byte to 33 MiB, but had 34603009 bytes;"
+                  + " this is a bug in the companion");
       assertThatIllegalArgumentException().isThrownBy(() -> follower.propose(ByteString.EMPTY));
     }
   }

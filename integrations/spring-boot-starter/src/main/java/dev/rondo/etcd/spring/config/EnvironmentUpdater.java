@@ -70,7 +70,7 @@ final class EnvironmentUpdater {
         throw e;
       }
       throw new EtcdConfigurationException(
-          "%s. Revision %s differs from the configuration in use in: %s"
+          "%s. Revision %s differs from the active configuration in: %s"
               .formatted(e.getMessage(), snapshot.revision().value(), changedKeys(trial)));
     }
     LOG.info(

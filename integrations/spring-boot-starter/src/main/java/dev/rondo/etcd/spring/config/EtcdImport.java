@@ -184,7 +184,10 @@ public final class EtcdImport {
 
   private static EtcdConfigurationException tooLate(String what, String advice) {
     return new EtcdConfigurationException(
-        what + " comes too late: spring.config.import has already connected to etcd. " + advice);
+        what
+            + " comes too late to take effect, because spring.config.import has already connected"
+            + " to etcd. "
+            + advice);
   }
 
   public ConfigStatus status() {

@@ -80,14 +80,15 @@ public final class ParsedFolders {
       return steering.isEmpty() || isActive.test(source);
     } catch (InvalidConfigDataPropertyException e) {
       throw new EtcdConfigurationException(
-          "%s sets %s, which Spring Boot has replaced with %s"
+          "%s sets %s, which Spring Boot no longer supports; rename the property to %s"
               .formatted(
                   e.getProperty().getOrigin(), e.getProperty().getName(), e.getReplacement()));
     } catch (RuntimeException e) { // omit the message, which quotes the value
       throw new EtcdConfigurationException(
           "Spring Boot cannot evaluate "
               + steering.stream().map(EtcdProperty::toString).collect(joining(" or "))
-              + ". Check that the value is valid");
+              + ". Check that the value is valid (the reason is omitted, because it may quote the"
+              + " value)");
     }
   }
 
