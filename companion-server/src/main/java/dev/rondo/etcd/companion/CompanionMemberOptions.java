@@ -86,7 +86,7 @@ public final class CompanionMemberOptions {
   public CompanionMemberOptions allowOrigins(List<String> origins) {
     if (!origins.stream().allMatch(ORIGIN.asMatchPredicate())) {
       throw new IllegalArgumentException(
-          "an origin must be * or of the form http://host:port, without a path");
+          "a CORS origin must be * or of the form http(s)://host:port, without a path");
     }
     this.allowedOrigins = Set.copyOf(origins);
     return this;

@@ -158,8 +158,7 @@ final class MemberLog {
               ", and the client keeps trying to connect. Check the member and the network path"
                   + " to it";
           case SILENT -> ". Check the member and the network path to it";
-          case NO_QUORUM, ISOLATED ->
-              ". Check the member's disk and its connections to the other members";
+          case NO_QUORUM, ISOLATED -> ". Check this member's disk and peer connections";
           case STALE -> ". Check this client's network and the load on etcd";
           default -> ""; // for BEHIND, the reason or the warning about the alarm has the advice
         };

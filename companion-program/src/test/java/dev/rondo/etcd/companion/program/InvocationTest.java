@@ -32,7 +32,7 @@ class InvocationTest {
       --listen-client-urls=http://a:65536        | takes ports up to 65535
       --listen-client-urls=http://a:1,https://b:1 | needs --cert-file and --key-file
       --listen-metrics-urls=https://a:1          | https in --listen-metrics-urls needs --cert-file
-      --cors=http://a:1/                         | an origin must be * or of the form
+      --cors=http://a:1/                         | a CORS origin must be * or of the form
       --listen-client-urls=https://a:1           | needs --cert-file and --key-file
       --cert-file=a.pem                          | --cert-file needs --key-file
       --key-file=a.key                           | --key-file needs --cert-file

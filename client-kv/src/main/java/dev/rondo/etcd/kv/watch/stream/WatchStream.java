@@ -471,7 +471,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
         this,
         failure(
             code,
-            reason.isEmpty() ? "the server cancelled the watch" : Advice.addTo(reason, code)));
+            reason.isEmpty()
+                ? "the server gave no reason for ending the watch; check etcd's log, and watch again"
+                : Advice.addTo(reason, code)));
   }
 
   /** Called when the stream has run for a while without an oversized message. */
