@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the waits of a shutdown do not add up while etcd cannot respond. */
+/**
+ * Tests that, while etcd cannot respond, the waits for closing several campaigns, group members or
+ * locks do not add up.
+ */
 class CloseTimesTest extends TwoProcesses {
   @Test
   void campaignsWaitOnceForAClusterThatIsDown() {

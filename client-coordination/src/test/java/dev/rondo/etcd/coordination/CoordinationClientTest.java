@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests what needs no server. */
+/** Tests the behaviour of {@link CoordinationClient} that needs no running server. */
 class CoordinationClientTest {
   @AutoClose
   private final Connection connection =
@@ -58,12 +58,12 @@ class CoordinationClientTest {
             List.of(
                 kv("a/2f-1", 0x2f, 7),
                 kv("a/r2f-2", 0x2f, 8), // a reader
-                kv("a/3a", 0x3a, 9), // of Go's client
-                kv("a/-3b", -0x3b, 10), // with an id of its own choice
+                kv("a/3a", 0x3a, 9), // a contender that uses etcd's Go client
+                kv("a/-3b", -0x3b, 10), // a contender whose lease has a negative ID
                 kv("a/1-1", 0x1, 6),
-                kv("a/b/2f-1", 0x2f, 5), // of the name a/b
-                kv("a/2f-3", 0, 4), // data of somebody, without a lease
-                kv("a/last", 0x2f, 3))); // and with one
+                kv("a/b/2f-1", 0x2f, 5), // belongs to another lock, "a/b"
+                kv("a/2f-3", 0, 4), // unrelated data without a lease
+                kv("a/last", 0x2f, 3))); // unrelated data with a lease
 
     assertThat(queue)
         .extracting(kv -> kv.key().utf8())

@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a client which is made for one call leaves nothing behind, and keeps its settings. */
+/**
+ * Tests that short-lived derived clients, such as those from {@code withTtl} or {@code namespace},
+ * leak no leases and inherit the settings of their parent client.
+ */
 class DerivedClientsTest extends TwoProcesses {
   private static final Duration OTHER_TTL = ofSeconds(42);
   private static final Duration LONGEST_IDLE = ofSeconds(61);

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests on simulated time how soon one leader follows another, and when one stands again. */
+/**
+ * Tests on simulated time how quickly the next candidate becomes the leader, and when a leader
+ * whose task has failed campaigns again.
+ */
 class ElectionRecipeTest extends TwoProcesses {
   private CompletableFuture<Leadership> secondStands() {
     CompletableFuture<Leadership> campaign = second.election("a").campaignAsync("second", FOREVER);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the reentrant lock on simulated time, and so with one thread. */
+/** Tests the reentrant lock on simulated time, which limits these tests to a single thread. */
 @SuppressWarnings("LockNotBeforeTry") // locks are left held on purpose
 class FencedLockTest extends TwoProcesses {
   private final FencedLock lock = first.reentrantLock("a");

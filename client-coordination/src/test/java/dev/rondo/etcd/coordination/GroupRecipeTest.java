@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests on simulated time when members are in a group. */
+/**
+ * Tests on simulated time when a member appears in its group's member list, and when it is removed.
+ */
 class GroupRecipeTest extends TwoProcesses {
   @RegisterExtension final CapturedLog log = new CapturedLog();
 

@@ -147,7 +147,10 @@ class LockRecipeTest extends TwoProcesses {
     assertThat(fourth).isNotDone();
   }
 
-  /** A key that is put again keeps its create revision, as one does that a restore brings back. */
+  /**
+   * Imitates a restore from a backup by attaching an old key to the session's lease. The second put
+   * keeps the key's old create revision, as a restore would.
+   */
   @Test
   void aLongReleasedKeyThatReappearsIsDeletedWithoutEndingTheSession() {
     Session session = first.session(TTL);

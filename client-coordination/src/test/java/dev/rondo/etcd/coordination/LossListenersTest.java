@@ -22,11 +22,17 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that a holder can stop before the client deletes the key of a lock that it has lost. */
+/**
+ * Tests that the holder of a lost lock gets time to stop its work before the client deletes the
+ * lock key.
+ */
 class LossListenersTest extends TwoProcesses {
   private static final Duration LONG_TTL = ofMinutes(1);
 
-  /** Ends a session with {@link #LONG_TTL}, while its lease has five seconds left. */
+  /**
+   * A process pause that is long enough to end a session with {@link #LONG_TTL}, although the
+   * session's lease still has 5 s left.
+   */
   private static final Duration LONG_PAUSE = ofSeconds(55);
 
   @RegisterExtension final CapturedLog log = new CapturedLog();

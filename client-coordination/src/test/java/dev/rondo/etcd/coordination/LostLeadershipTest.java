@@ -9,7 +9,7 @@ import dev.rondo.etcd.testing.CapturedLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests what a leader is told, and what it logs, when it loses its leadership. */
+/** Tests which cause is reported, and what is logged, when a leader loses its leadership. */
 class LostLeadershipTest extends TwoProcesses {
   @RegisterExtension final CapturedLog log = new CapturedLog();
 

@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the public types print, and how they refuse null. */
+/**
+ * Tests the {@code toString} output of the public types, and that their methods reject null
+ * arguments.
+ */
 class PublicTypesTest extends TwoProcesses {
   private static final String SECRET = "secret";
   private static final Executor NEVER = task -> {};
@@ -94,7 +97,10 @@ class PublicTypesTest extends TwoProcesses {
     assertThat(cluster.consensus().leaseIds()).isEqualTo(leases);
   }
 
-  /** Passes null for each parameter in turn. */
+  /**
+   * Calls the method with null for each non-primitive parameter in turn, and describes what each
+   * call threw.
+   */
   private static List<String> refusals(Object receiver, Method method) {
     List<String> refusals = new ArrayList<>();
     Class<?>[] types = method.getParameterTypes();

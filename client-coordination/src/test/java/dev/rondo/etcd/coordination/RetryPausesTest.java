@@ -18,7 +18,10 @@ import io.grpc.Status;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Counts the requests of recipes whose calls fail at once, as behind an overloaded proxy. */
+/**
+ * Tests that locks and counters back off when their calls fail immediately, as can happen behind an
+ * overloaded proxy.
+ */
 class RetryPausesTest extends TwoProcesses {
   private static final Duration FAULT = ofSeconds(10);
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests on simulated time what a directory lists, and when. */
+/** Tests on simulated time which service instances a {@link ServiceDirectory} lists, and when. */
 class ServiceDirectoryTest extends TwoProcesses {
   @RegisterExtension final CapturedLog log = new CapturedLog();
 

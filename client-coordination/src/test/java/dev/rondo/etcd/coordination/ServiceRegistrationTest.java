@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests on simulated time that a registration converges, and says where it stands. */
+/**
+ * Tests on simulated time that a service registration eventually reaches the desired state in etcd,
+ * and reports its current status.
+ */
 class ServiceRegistrationTest extends TwoProcesses {
   private static final String KEY = "services/orders/a";
 
@@ -88,7 +91,8 @@ class ServiceRegistrationTest extends TwoProcesses {
     registration.update("out of service");
     cluster.advance(MOMENT);
 
-    kv.put(KEY, "up", put -> put.lease(lease)); // as a member forwards it when it thaws
+    // Imitates a frozen member that resumes, and only then forwards the earlier put.
+    kv.put(KEY, "up", put -> put.lease(lease));
     cluster.advance(ofSeconds(1));
 
     assertThat(stored()).contains("out of service");

@@ -25,13 +25,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that the log has each exception of a leader's task or a loss listener. */
+/** Tests that exceptions from a leader's task or from a loss listener are logged. */
 class TaskFailureLogTest extends TwoProcesses {
   private static final String MESSAGE = "payment 17 was sent but not recorded";
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
 
-  /** Each has an exception of the application, with one of the client or an interrupt around it. */
+  /**
+   * Returns failures that combine an application exception with an {@code EtcdException} or an
+   * {@code InterruptedException}. The application exception is the outermost one, the cause, or a
+   * suppressed exception.
+   */
   static List<Exception> failures() {
     return List.of(
         new IllegalStateException(MESSAGE, failure(Code.LEASE_NOT_FOUND, null)),

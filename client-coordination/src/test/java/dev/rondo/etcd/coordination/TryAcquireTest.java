@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests on simulated time that a lock which is held and a cluster which is away are told apart. */
+/**
+ * Tests on simulated time that {@code tryAcquire} distinguishes a lock that is already held from a
+ * cluster that is unreachable.
+ */
 class TryAcquireTest extends TwoProcesses {
   private static final Duration CALL_TIMEOUT = ofSeconds(1);
 

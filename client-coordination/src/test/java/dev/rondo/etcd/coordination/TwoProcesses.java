@@ -13,12 +13,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 
-/** Two processes that coordinate through a simulated cluster. The first can have faults. */
+/**
+ * Base class for tests in which two processes coordinate through a simulated cluster. Tests can
+ * inject faults into the first process.
+ */
 abstract class TwoProcesses {
-  /** Some round trips, each with a commit. */
+  /** Long enough for a few round trips, each of which includes a commit. */
   static final Duration MOMENT = ofMillis(100);
 
-  /** Of the session that the recipes of a client share. */
+  /** The TTL of the default session, which the locks and elections of one client share. */
   static final Duration TTL = ofSeconds(10);
 
   static final Duration FOREVER = ofMinutes(5);
@@ -39,7 +42,10 @@ abstract class TwoProcesses {
     process.links().forEach(NetworkLink::block);
   }
 
-  /** Returns an attempt once it stands in the queue. */
+  /**
+   * Starts to acquire the lock, and returns the future once the contender has joined the lock's
+   * queue.
+   */
   CompletableFuture<HeldLock> queueFor(Lock lock) {
     CompletableFuture<HeldLock> attempt = lock.acquireAsync(FOREVER);
     cluster.advance(MOMENT);

@@ -10,12 +10,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Answers each call before it returns, and keeps the RPCs that were called. */
+/** A fake that completes each call synchronously, and records which RPCs were called. */
 final class FakeKvCalls extends FakeCalls {
   private final Function<Object, Object> server;
   final List<Rpc<?, ?>> called = new ArrayList<>();
 
-  /** Makes calls that {@code server} answers, which turns a request into its response. */
+  /** Creates a fake that uses {@code server} to turn each request into its response. */
   FakeKvCalls(Function<Object, Object> server) {
     this(server, new FakeTime());
   }
@@ -26,7 +26,7 @@ final class FakeKvCalls extends FakeCalls {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the server answers with what belongs to the request
+  @SuppressWarnings("unchecked") // the server returns the response type that matches the request
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
     called.add(rpc);

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The client over a connection: failures, repetition, cancelling. */
+/** Tests failures, retries and cancellation of {@link KvClient} calls over a real connection. */
 class KvClientTest {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -104,7 +104,7 @@ class KvClientTest {
 
   @Test
   void failsWithDeadlineExceededAtTheTimeout() {
-    kv.get("k"); // connects, which may take longer than the timeout
+    kv.get("k"); // connect first, because that may take longer than the short timeout below
     server.script.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     KvClient hasty = kv.with(call -> call.timeout(Duration.ofMillis(100)));
 

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the connection may do with each operation: repeat it, or have a lone member answer it. */
+/**
+ * Tests what each operation declares to the connection: whether the operation may be retried, and
+ * whether a member without a leader may answer it.
+ */
 class KvRetryTest {
   private static final Map<Class<?>, Object> ANSWERS =
       Map.of(

@@ -10,7 +10,10 @@ import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.MethodDescriptor;
 
-/** A server that gives each method one answer, empty at first, and a client of it. */
+/**
+ * A scripted server, together with a client that is connected to it. The server has one fixed
+ * response for each KV method, which is empty by default.
+ */
 final class KvServer implements AutoCloseable {
   final ScriptedServer script = ScriptedServer.start();
   final Connection connection = Connection.builder().endpoints(script.endpoint()).build();
@@ -28,7 +31,10 @@ final class KvServer implements AutoCloseable {
     script.on(method, (request, call) -> call.reply(response));
   }
 
-  /** The one request that was sent. */
+  /**
+   * Returns the request that the server received for this method. Fails unless there was exactly
+   * one.
+   */
   <Q> Q received(MethodDescriptor<Q, ?> method) {
     var received = script.received(method);
     if (received.size() != 1) {

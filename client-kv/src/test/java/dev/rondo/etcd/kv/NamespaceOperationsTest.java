@@ -25,11 +25,14 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple.Tuple2;
 
 /**
- * Whatever a client in a namespace does: it gets what a client gets that has a store to itself, and
- * keys outside stay as they are.
+ * Tests with random operations that a client in a namespace gets the same results as a client with
+ * a separate store, and never changes keys outside the namespace.
  */
 class NamespaceOperationsTest {
-  /** An operation, and all that its caller sees. */
+  /**
+   * An operation that returns its complete result, so that the results of two clients can be
+   * compared.
+   */
   private interface Step extends Function<KvClient, Object> {}
 
   @Property(tries = 250)
@@ -53,7 +56,10 @@ class NamespaceOperationsTest {
     assertThat(shared.get(KeyRange.all()).kvs()).containsExactlyInAnyOrderElementsOf(after);
   }
 
-  /** Returns a client of a store that has these keys and the lease 7, and is at revision 3. */
+  /**
+   * Returns a client for a new store that is at revision 3, and contains these keys and a lease
+   * with ID 7.
+   */
   private static KvClient storeWith(List<Bytes> keys) {
     var store = new LoneStore();
     store.answer(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
@@ -64,7 +70,10 @@ class NamespaceOperationsTest {
     return kv;
   }
 
-  /** Returns a key as it is if it lies outside, and those next to the namespace. */
+  /**
+   * Returns keys that do not belong to the namespace: those just beyond its boundaries, and {@code
+   * key} itself unless it is inside the namespace.
+   */
   private static Stream<Bytes> outside(Bytes prefix, Bytes key) {
     byte[] next = prefix.toByteArray();
     next[next.length - 1]++;

@@ -35,7 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a client in a namespace sends over real sockets, and what it makes of answers. */
+/**
+ * Tests over real sockets which requests a client in a namespace sends, and how it converts the
+ * responses.
+ */
 @Timeout(60)
 class NamespacedKvClientTest {
   private static final KeyValue INSIDE =

@@ -14,7 +14,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The values of the put events of watches and caches. */
+/** Tests reading and decoding the value of a put event from a watch or a cache. */
 class PutEventTest {
   private static KeyValue apples(String value) {
     return new KeyValue(

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** All forms of put send the same request, and the compiler can tell them apart. */
+/**
+ * Tests that all {@code put} overloads send the same request, and that calls to them are not
+ * ambiguous for the compiler.
+ */
 class PutOverloadsTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final Bytes VALUE = Bytes.utf8("7");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests on simulated time which versions of etcd get transactions that only read. */
+/** Tests on simulated time to which etcd versions the client sends read-only transactions. */
 @ParameterizedClass
 @CsvSource({"3.4.23, true", "3.5.0, false", "3.5.6, false", "3.5.7, true", "3.5.16, true"})
 class ReadTransactionTest {

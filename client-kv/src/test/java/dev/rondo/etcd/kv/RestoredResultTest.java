@@ -22,7 +22,8 @@ class RestoredResultTest {
       ours.put("key", "first");
       long first = cluster.history().current().revision();
 
-      // The response is lost, and the retry finds the mark.
+      // The response to this put is lost. The retry then sees in the write's slot that the put has
+      // already been applied.
       var put =
           ours.async()
               .with(call -> call.timeout(Duration.ofMinutes(1)))

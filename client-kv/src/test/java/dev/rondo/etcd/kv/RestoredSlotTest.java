@@ -18,7 +18,10 @@ import dev.rondo.etcd.wire.TxnRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests copies of exactly-once writes that a proxy delivers to a restored store. */
+/**
+ * Tests exactly-once writes after a restore from a backup, when a proxy may still deliver delayed
+ * copies of their requests.
+ */
 class RestoredSlotTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final RequestCounter sent =

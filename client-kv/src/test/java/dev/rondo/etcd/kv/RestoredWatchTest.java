@@ -38,7 +38,8 @@ class RestoredWatchTest {
       cluster.restore(empty);
       writing.put("key1", "at a revision that the watch has had");
       writing.put("key2", "at its next revision");
-      cluster.members().forEach(member -> member.lag(Duration.ofSeconds(1))); // so reads wait
+      // Together with the put below, the lag makes linearizable reads wait.
+      cluster.members().forEach(member -> member.lag(Duration.ofSeconds(1)));
       var unused = writing.async().put("other", "to apply");
       cluster.advance(Duration.ofMillis(20));
       process.resume();
@@ -58,7 +59,7 @@ class RestoredWatchTest {
     try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
       SimulatedProcess process = cluster.newProcess();
       KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
-      kv.watch(KeyRange.key("other"), batch -> {}); // opens the stream that all share
+      kv.watch(KeyRange.key("other"), batch -> {}); // opens the stream that all watches share
       cluster.advance(Duration.ofSeconds(1));
       cluster.followers().forEach(member -> member.lag(Duration.ofMillis(100)));
       Revision next = kv.put("key", "first").header().revision().next();

@@ -8,7 +8,10 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 
-/** The same header and key as the server sends them and as a caller gets them. */
+/**
+ * A sample response header and key-value pair, each in its wire form and in the form that the
+ * application receives.
+ */
 final class Samples {
   static final dev.rondo.etcd.wire.ResponseHeader WIRE_HEADER =
       dev.rondo.etcd.wire.ResponseHeader.newBuilder()

@@ -4,7 +4,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.write.Guards;
 
-/** Makes clients for tests without a connection. */
+/** Creates KV clients that need no real connection, for tests in other packages. */
 public final class TestClient {
   private TestClient() {}
 

@@ -321,7 +321,10 @@ class TxnTest {
         Txn.of(txn(Txn.of(txn(Txn.of(put("k", "v"), delete(FROM_K)))))));
   }
 
-  /** Some of these end every member of a real etcd for good. */
+  /**
+   * Some of these transactions would crash every member of a real etcd cluster, and do so again at
+   * every restart.
+   */
   @ParameterizedTest
   @MethodSource("deadly")
   void rejectsAPutInsideADeletedOpenEndedRange(Txn deadly) {
@@ -341,7 +344,10 @@ class TxnTest {
         Txn.of(delete(KeyRange.interval("a", "c")), put("b", "v")));
   }
 
-  /** Where a range has an end, etcd looks itself. */
+  /**
+   * The client only checks open-ended ranges. If the deleted range has an upper bound, etcd detects
+   * an overlapping put itself.
+   */
   @ParameterizedTest
   @MethodSource("harmless")
   void sendsTransactionsThatEtcdCanCheckForOverlapsItself(Txn harmless) {

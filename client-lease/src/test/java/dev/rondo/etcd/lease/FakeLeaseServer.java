@@ -28,15 +28,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 
 /**
- * A cluster of three members that renews leases, on fake time. It answers every renewal at once and
- * in order, unless told otherwise. Streams go to the first member that is not avoided.
+ * A fake cluster of three members that renews leases, on fake time. By default, it answers every
+ * renewal immediately and in order. A new stream goes to the first member that the client is not
+ * avoiding.
  */
 final class FakeLeaseServer extends FakeCalls {
   static final Endpoint A = Endpoint.parse("http://a:2379");
   static final Endpoint B = Endpoint.parse("http://b:2379");
   static final Endpoint C = Endpoint.parse("http://c:2379");
 
-  /** What the server got, and when. */
+  /** A renewal that the server has received, and its arrival time. */
   record Received(LeaseId id, Duration at) {}
 
   final List<FakeLeaseStream> fakeLeaseStreams = new ArrayList<>();
@@ -44,16 +45,23 @@ final class FakeLeaseServer extends FakeCalls {
   final Set<Endpoint> silent = new HashSet<>();
   final Set<LeaseId> gone = new HashSet<>();
 
-  /** Their renewals end the stream, as if the user may not write all keys of the lease. */
+  /**
+   * Renewing one of these leases fails the stream, as if the etcd user had no write permission for
+   * some of the lease's keys.
+   */
   final Set<LeaseId> refused = new HashSet<>();
 
-  /** Their renewals are never answered, and hold up all later ones of the stream. */
+  /**
+   * A renewal of one of these leases is never answered, and blocks all later renewals on the same
+   * stream.
+   */
   final Set<LeaseId> blocking = new HashSet<>();
 
   /**
-   * Answers as etcd's gRPC proxy does, whose client renews a lease after each third of its time to
-   * live. It looks every 500 ms for what is due, and all requests since the last time get the
-   * answer.
+   * Whether the server behaves like etcd's gRPC proxy. The proxy renews each lease on its own
+   * schedule, after every third of the TTL, and checks every 500 ms which renewals are due. Only
+   * when it renews a lease does it answer the requests that have arrived for that lease since the
+   * previous renewal.
    */
   boolean isProxy;
 
@@ -64,7 +72,10 @@ final class FakeLeaseServer extends FakeCalls {
   long ttl = 12;
   private final FakeTime time;
 
-  /** Creates a server whose client draws its fractions from {@code fractions}. */
+  /**
+   * Creates a server whose client takes its random numbers, such as those for jitter, from {@code
+   * fractions}.
+   */
   FakeLeaseServer(FakeTime time, DoubleSupplier fractions) {
     super(new ExecutorScheduler(time, time::nanoTime, drawing(fractions)), List.of(A, B, C));
     this.time = time;
@@ -101,7 +112,7 @@ final class FakeLeaseServer extends FakeCalls {
     silent.addAll(List.of(A, B, C));
   }
 
-  /** One stream, and the member's side of it. */
+  /** One keep-alive stream. This class also plays the member that serves the stream. */
   final class FakeLeaseStream implements RpcStream<LeaseKeepAliveRequest> {
     final Endpoint endpoint;
     final List<LeaseId> requests = new ArrayList<>();
@@ -109,8 +120,9 @@ final class FakeLeaseServer extends FakeCalls {
     String cancelled = "";
     private final Executor executor;
     private final StreamListener<LeaseKeepAliveResponse> listener;
-    private final Map<LeaseId, Integer> waiting = new HashMap<>(); // requests to a proxy
-    private final Set<LeaseId> renewed = new HashSet<>(); // by the proxy
+    // In proxy mode, the number of unanswered requests for each lease.
+    private final Map<LeaseId, Integer> waiting = new HashMap<>();
+    private final Set<LeaseId> renewed = new HashSet<>(); // the leases that the proxy is renewing
     private boolean isBlocked;
 
     FakeLeaseStream(
@@ -126,7 +138,7 @@ final class FakeLeaseServer extends FakeCalls {
       executor.execute(() -> listener.onMessage(answer));
     }
 
-    /** Ends the stream; null is a good end. */
+    /** Ends the stream with this failure, or normally if {@code failure} is null. */
     void end(EtcdException failure) {
       isOver = true;
       executor.execute(() -> listener.onEnd(failure));
@@ -202,7 +214,7 @@ final class FakeLeaseServer extends FakeCalls {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // only renewals are streams here
+  @SuppressWarnings("unchecked") // this fake only opens keep-alive streams
   public <Q, R> RpcStream<Q> open(Rpc<Q, R> rpc, Executor executor, StreamListener<R> listener) {
     FakeLeaseStream fakeLeaseStream =
         new FakeLeaseStream(

@@ -15,7 +15,10 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that no lease is forgotten while responses are late, or renewals move between streams. */
+/**
+ * Tests that the client keeps renewing every lease when responses are late, or when renewals move
+ * between streams.
+ */
 class LateRenewalsTest {
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
 
@@ -60,7 +63,10 @@ class LateRenewalsTest {
     assertThat(given.heard).isEmpty();
   }
 
-  /** Keeps a short lease whose first renewal has just got a late answer. */
+  /**
+   * Returns a fixture with a short-TTL lease whose first renewal has just been answered late, as
+   * happens behind a proxy.
+   */
   private static RenewerFixture behindAProxy() {
     var given = new RenewerFixture();
     given.keep(LEASE, SHORT_TTL);

@@ -51,7 +51,8 @@ class LeaseClientTest {
   private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setRevision(3).build();
 
   private final ScriptedServer server = ScriptedServer.start();
-  private final Set<Long> granted = ConcurrentHashMap.newKeySet(); // what the server has applied
+  // The IDs of the leases that exist on the server.
+  private final Set<Long> granted = ConcurrentHashMap.newKeySet();
   private final Connection connection = Connection.builder().endpoints(server.endpoint()).build();
   private final LeaseClient leases = LeaseClient.over(connection);
 
@@ -106,7 +107,10 @@ class LeaseClientTest {
         .build();
   }
 
-  /** Applies grants, and loses the answer of the first. */
+  /**
+   * Makes the server apply the first attempt of a grant but fail the call, as if the response had
+   * been lost.
+   */
   private void loseTheFirstGrant() {
     server.on(
         LeaseGrpc.getLeaseGrantMethod(),
@@ -455,7 +459,8 @@ class LeaseClientTest {
 
     assertThat(failure.get().code()).isEqualTo(Code.CANCELLED);
     assertThat(failure.get()).hasMessageStartingWith("lease keep-alive: interrupted");
-    // The stream was still open: etcd's grpc-proxy drops the response of one that has ended.
+    // The server sees a cancellation, so the client had kept the stream open. It must do so,
+    // because etcd's gRPC proxy drops the response if the client has ended the stream.
     await().until(() -> server.cancelledCalls() == 1);
   }
 

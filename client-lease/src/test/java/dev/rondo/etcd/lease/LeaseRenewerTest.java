@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Slow
 class LeaseRenewerTest {
-  /** When the response to the first renewal is late. */
+  /** The time after the grant at which the response to the first renewal becomes overdue. */
   private static final Duration LATE = DUE.plus(TTL.dividedBy(3));
 
   private final RenewerFixture given = new RenewerFixture();
@@ -68,7 +68,7 @@ class LeaseRenewerTest {
 
     given.advance(DUE);
     assertThat(lease.ttl()).isEqualTo(ofSeconds(30));
-    given.advance(ofMillis(7_500).minus(TICK)); // a quarter, for the second renewal
+    given.advance(ofMillis(7_500).minus(TICK)); // the second renewal is due after TTL/4
     assertThat(server.renewals()).hasSize(1);
     given.advance(TICK);
     assertThat(server.renewals()).hasSize(2);
@@ -101,7 +101,7 @@ class LeaseRenewerTest {
     given.run();
 
     assertThat(lease.status().remaining()).isEqualTo(ofSeconds(10));
-    given.advance(ofSeconds(3)); // a quarter, because the answer was late
+    given.advance(ofSeconds(3)); // a late response makes the next renewal due after TTL/4
     assertThat(server.renewals()).hasSize(2);
   }
 
@@ -216,7 +216,8 @@ class LeaseRenewerTest {
     server.silent.addAll(List.of(FakeLeaseServer.A, FakeLeaseServer.B));
     var lease = given.keep(LEASE);
 
-    given.advance(LATE.plusMillis(2_200)); // the second member gets half of the time that is left
+    // The second member gets half of the lease's remaining time to respond.
+    given.advance(LATE.plusMillis(2_200));
 
     assertThat(server.fakeLeaseStreams.stream().map(fakeLeaseStream -> fakeLeaseStream.endpoint))
         .containsExactly(FakeLeaseServer.A, FakeLeaseServer.B, FakeLeaseServer.C);
@@ -282,11 +283,13 @@ class LeaseRenewerTest {
     given.keep(OTHER);
     given.advance(ofMillis(1));
     given.keep(LeaseId.of(9));
-    server.blocking.add(LEASE); // as etcd does with an expired lease until it is revoked
+    // etcd blocks like this on a lease that has expired but has not been revoked yet.
+    server.blocking.add(LEASE);
 
     given.advance(ofMinutes(1));
 
-    assertThat(given.heard).containsOnlyOnce(LeaseState.EXPIRED_UNCONFIRMED); // that one
+    // Only the blocking lease expires.
+    assertThat(given.heard).containsOnlyOnce(LeaseState.EXPIRED_UNCONFIRMED);
     assertThat(server.open())
         .as("one for it, one for the others, and two earlier ones of each")
         .hasSizeLessThanOrEqualTo(6);
@@ -319,7 +322,7 @@ class LeaseRenewerTest {
     server.silence();
     given.advance(DUE);
 
-    for (int i = 1; i <= 10; i++) { // the last after 5 s, when it is at risk
+    for (int i = 1; i <= 10; i++) { // the last response takes 5 s, so its lease is at risk by then
       given.advance(ofMillis(500));
       server.stream().answer(LeaseId.of(i), 12);
     }
@@ -335,7 +338,7 @@ class LeaseRenewerTest {
     server.ttl = seconds;
     server.isProxy = true;
 
-    for (int i = 1; i <= 20; i++) { // at any time between two looks of the proxy
+    for (int i = 1; i <= 20; i++) { // spread the leases over the proxy's 500 ms polling interval
       given.keep(LeaseId.of(i), ofSeconds(seconds));
       given.advance(ofMillis(27));
     }

@@ -26,9 +26,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests on simulated time when a holder hears what has become of its lease. */
+/**
+ * Tests on simulated time when the holder of a lease is notified of changes in the lease's state.
+ */
 class LeaseTimingTest {
-  /** The longest round trip, with the time that a listener takes to be called. */
+  /**
+   * The tolerance for timing assertions: the longest round trip, plus the delay until a listener is
+   * called.
+   */
   private static final Duration ROUND_TRIP = ofMillis(20);
 
   private static final Duration TTL = ofSeconds(6);
@@ -170,7 +175,7 @@ class LeaseTimingTest {
     assertThat(took).as("before they would be at risk").isLessThan(ofSeconds(4));
   }
 
-  /** What can go wrong with one member, or with the way to it. */
+  /** A fault of one member, or of the network path to that member. */
   enum MemberMishap {
     KILLED,
     FROZEN,
@@ -187,7 +192,8 @@ class LeaseTimingTest {
   @MethodSource("mishaps")
   void noLeaseIsAtRiskWhicheverMemberFails(MemberMishap mishap, int index) {
     List<LeaseState> changes = new ArrayList<>();
-    for (int i = 0; i < 30; i++) { // the fault meets them at all times between two renewals
+    // Stagger the leases, so that the fault hits them at all stages of their renewal cycle.
+    for (int i = 0; i < 30; i++) {
       leases.keep(ofSeconds(30)).onStateChange(status -> changes.add(status.state()));
       cluster.advance(ofMillis(500));
     }

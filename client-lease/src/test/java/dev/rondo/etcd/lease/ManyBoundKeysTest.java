@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Counts allocated bytes as the cost of bound keys, because they do not depend on the machine. */
+/**
+ * Tests that changing a bound key stays cheap when a lease has many bound keys. The cost is
+ * measured in allocated bytes, which, unlike time, do not depend on the machine.
+ */
 class ManyBoundKeysTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final SelfHealingLease lease =
@@ -17,7 +20,7 @@ class ManyBoundKeysTest {
 
   @Test
   void changingOneKeyAllocatesLessThanTwiceAsMuchWithThousandsOfBoundKeys() {
-    bytesPerChange(); // loads the classes
+    bytesPerChange(); // warm-up, so that class loading is not measured
     long alone = bytesPerChange();
 
     for (int i = 0; i < 3_000; i++) {

@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests renewals at a member that denies a lease in a term that may be over. */
+/**
+ * Tests renewals that a member answers with "lease not found" (a denial), when that member may be a
+ * deposed leader from an earlier Raft term.
+ */
 class OutdatedDenialTest {
   private static final LeaseId LEASE = LeaseId.of(7);
   private static final long CURRENT_TERM = 5;
@@ -133,7 +136,10 @@ class OutdatedDenialTest {
         });
   }
 
-  /** Denies the first renewals in this term, and confirms the others. */
+  /**
+   * Answers the first {@code count} renewals with "lease not found" in this Raft term, and confirms
+   * later renewals in the current term.
+   */
   private void deny(int count, long term) {
     server.on(
         LeaseGrpc.getLeaseKeepAliveMethod(),

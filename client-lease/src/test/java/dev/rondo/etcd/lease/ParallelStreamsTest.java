@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests renewals that queue at a follower. */
+/** Tests that the client uses parallel streams when renewals queue up at a follower. */
 class ParallelStreamsTest {
   private static final int LEASES = 200;
 

@@ -280,7 +280,7 @@ class RenewedLeaseTest {
   @Test
   void isClosedWhenTheSchedulerRejectsTasks() {
     var lease = given.keep(LEASE);
-    given.time.shutdown(); // as if the renewer were made after the connection was closed
+    given.time.shutdown(); // as if the renewer had been created on a closed connection
 
     given.advance(DUE);
 
@@ -302,7 +302,7 @@ class RenewedLeaseTest {
   void onNearExpiryFiresOnceAndOnTimeIfNoServerResponds() {
     var lease = given.keep(LEASE);
     lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
-    given.advance(ofMillis(13_800)); // the fourth renewal
+    given.advance(ofMillis(13_800)); // the time of the fourth renewal
     assertThat(given.heard).as("it is renewed").isEmpty();
 
     server.silence();
@@ -349,7 +349,7 @@ class RenewedLeaseTest {
     var lease = given.keep(LEASE);
     lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     server.gone.add(LEASE);
-    given.time.advance(DUE); // and no listener was called yet
+    given.time.advance(DUE); // the lease is lost, but its listeners have not run yet
 
     lease.release();
     given.advance(TTL);

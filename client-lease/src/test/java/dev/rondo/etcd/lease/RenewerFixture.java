@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleSupplier;
 
-/** A renewer on fake time, its server, and what was revoked and heard. */
+/**
+ * A {@link LeaseRenewer} and a {@link FakeLeaseServer} on fake time. Records which leases were
+ * revoked, and what their listeners received.
+ */
 final class RenewerFixture {
   static final LeaseId LEASE = LeaseId.of(7);
   static final LeaseId OTHER = LeaseId.of(8);
   static final Duration TTL = Duration.ofSeconds(12);
 
-  /** When a lease is renewed that was granted at the beginning. */
+  /** The delay from the grant of a lease with {@link #TTL} to its first renewal, without jitter. */
   static final Duration DUE = Duration.ofMillis(3_600);
 
   static final Duration TICK = Duration.ofMillis(1);
@@ -28,7 +31,7 @@ final class RenewerFixture {
   final List<LeaseId> revoked = new ArrayList<>();
   final List<Object> heard = new ArrayList<>();
 
-  /** Adds nothing to any time by chance. */
+  /** Creates a fixture whose delays have no random jitter. */
   RenewerFixture() {
     this(() -> 0);
   }
@@ -62,7 +65,10 @@ final class RenewerFixture {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Runs what is due now, and what that left to do for users. */
+  /**
+   * Runs the client's due tasks, and then the application callbacks that they have triggered. Does
+   * not advance the time.
+   */
   void run() {
     advance(Duration.ZERO);
   }

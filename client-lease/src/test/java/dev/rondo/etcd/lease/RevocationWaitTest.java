@@ -13,7 +13,9 @@ class RevocationWaitTest {
   private final OutageWait waits = given.renewer.revocationWait();
   private final CompletableFuture<Void> revocation = new CompletableFuture<>();
 
-  /** Each character is 450 ms in which the cluster is up (+) or down (-). */
+  /**
+   * Each character of {@code states} stands for 450 ms in which the cluster is up (+) or down (-).
+   */
   @ParameterizedTest
   @CsvSource({
     "----, false",

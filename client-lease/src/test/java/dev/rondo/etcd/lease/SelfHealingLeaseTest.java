@@ -99,7 +99,10 @@ class SelfHealingLeaseTest {
     }
   }
 
-  /** Answers what restores a key: it is under the lease already, or it is not there. */
+  /**
+   * Builds the response to the transaction that restores a bound key. {@code isOurs} says whether
+   * the key is already attached to the lease, and {@code isAbsent} whether the key is missing.
+   */
   private static TxnResponse txn(boolean isOurs, boolean isAbsent) {
     var inner = TxnResponse.newBuilder().setSucceeded(isAbsent);
     return TxnResponse.newBuilder()
@@ -135,7 +138,10 @@ class SelfHealingLeaseTest {
     return catchThrowableOfType(EtcdException.class, call::run);
   }
 
-  /** The first calls of a JVM may take longer than a lease lives here. */
+  /**
+   * Warms up the JVM, because its first calls may take longer than the short TTL that these tests
+   * use.
+   */
   @BeforeEach
   void makeTheFirstCalls() {
     leases.revoke(leases.grant(TTL).id());

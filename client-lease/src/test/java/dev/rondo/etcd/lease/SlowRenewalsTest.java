@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests leases whose responses are only late, because the server or this process is busy. */
+/**
+ * Tests leases whose renewal responses are late but not lost, because the server or this process is
+ * busy.
+ */
 class SlowRenewalsTest {
   private static final LeaseId FIRST = LeaseId.of(1);
 
@@ -33,9 +36,10 @@ class SlowRenewalsTest {
   void aRenewalDoesNotTimeOutWhileEarlierRenewalsAreBeingAnswered() {
     var kept = keep(1_000);
     var stream = server.stream();
-    server.silent.clear(); // for later renewals
+    server.silent.clear(); // later renewals are answered immediately
 
-    for (int id = 1; id <= 1_000; id++) { // the last after 13 s, with a timeout of 10 s
+    // The last response arrives after 13 s, although the call timeout is 10 s.
+    for (int id = 1; id <= 1_000; id++) {
       given.advance(ofMillis(13));
       stream.answer(LeaseId.of(id), 15);
     }
@@ -116,7 +120,7 @@ class SlowRenewalsTest {
   void aResponseThatLeavesTheLeaseAtRiskIsFollowedByARenewalAtOnce() {
     var kept = keep(1).get(0);
     server.stream().answer(FIRST, 10);
-    given.time.skip(ofSeconds(8)); // this process does not get to read it
+    given.time.skip(ofSeconds(8)); // a process pause delays the handling of the response
 
     given.run();
 

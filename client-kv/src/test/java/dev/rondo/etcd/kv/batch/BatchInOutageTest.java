@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests on simulated time what becomes of a batch that no member can take. */
+/** Tests on simulated time what happens to batched calls while all members are down. */
 class BatchInOutageTest {
   private static final int CALLS = 20;
   private static final int ODD = 10;

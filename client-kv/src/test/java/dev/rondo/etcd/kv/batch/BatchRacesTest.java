@@ -34,7 +34,10 @@ import java.util.function.Function;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** Callers give up while a batch of two puts is sent. Each call ends once, with a true outcome. */
+/**
+ * Tests races in which callers cancel while a batch of two puts is being sent. Each call must
+ * finish exactly once, and report an outcome that matches what was applied.
+ */
 @FullRun.ModelChecking
 public class BatchRacesTest {
   private static final ResponseOp PUT_DONE =
@@ -122,7 +125,7 @@ public class BatchRacesTest {
     }
   }
 
-  /** Keeps requests in this process until {@link #respond} sends and answers them. */
+  /** Queues requests as unsent, until {@link #respond} sends and answers them. */
   private static final class QueuedCalls extends FakeCalls {
     final List<PutRequest> applied = new ArrayList<>();
     private final Queue<Runnable> unsent = new ConcurrentLinkedQueue<>();
@@ -132,7 +135,7 @@ public class BatchRacesTest {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // each request gets its type of response
+    @SuppressWarnings("unchecked") // apply returns the response type that matches the request
     public <Q, R, T> CompletableFuture<T> call(
         Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
       var call = new WithdrawableCall<T>();
@@ -166,7 +169,10 @@ public class BatchRacesTest {
     }
   }
 
-  /** Like a real call, it is either sent or withdrawn, and knows which. */
+  /**
+   * A fake call that, like a real one, is either sent or withdrawn but never both, and reports the
+   * matching write outcome.
+   */
   private static final class WithdrawableCall<T> extends CompletableFuture<T>
       implements Blocking.Awaited {
     private final AtomicReference<WriteOutcome> outcome = new AtomicReference<>();

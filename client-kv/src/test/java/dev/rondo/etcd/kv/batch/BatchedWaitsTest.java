@@ -22,21 +22,30 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares on simulated time how long calls wait under a fault, and how many fail, with and without
- * batching. {@code -Drondo.waitSeeds=20} gives steadier figures.
+ * Compares the latency and the number of failed calls with and without batching, during a fault on
+ * simulated time. {@code -Drondo.waitSeeds=20} gives more stable figures.
  */
 @Slow
 @FullRun.Scenarios
 class BatchedWaitsTest {
   private static final int SEEDS = Integer.getInteger("rondo.waitSeeds", 1);
 
-  /** What a call may wait for its batch, and then for the response to a larger request. */
+  /**
+   * The extra mean latency that batching may add. A call first waits for its batch to be sent, and
+   * then for the response to a larger request.
+   */
   private static final double GATHERING_MILLIS = 15;
 
-  /** Chance decides which calls meet the faulty member. More seeds leave less to chance. */
+  /**
+   * The factor by which the batched results may be worse, because it is random which calls go to
+   * the faulty member. The factor shrinks with more seeds, which average out that randomness.
+   */
   private static final double CHANCE = 1 + 0.5 / Math.sqrt(SEEDS);
 
-  /** A random election timeout would differ between the two runs, and decide the comparison. */
+  /**
+   * A fixed election timeout, in Raft heartbeats. A random timeout would differ between the runs
+   * with and without batching, and would dominate the comparison.
+   */
   private static final int ELECTION_HEARTBEATS = 12;
 
   enum CallMix {
@@ -74,13 +83,20 @@ class BatchedWaitsTest {
     assertThat(batched.failed()).isLessThanOrEqualTo(allowedFailures(alone, situation.load()));
   }
 
-  /** Allows for one more burst at the faulty member. */
+  /**
+   * Returns the limit for the mean latency with batching. The limit allows for one extra burst of
+   * calls going to the faulty member.
+   */
   private static double allowedMeanMillis(CallWaits alone) {
     double burst = alone.percentileMillis(100) * SteadyBursts.LARGEST / alone.nanos().size();
     return alone.meanMillis() * CHANCE + burst + GATHERING_MILLIS;
   }
 
-  /** Plain puts fail if they are in flight when the fault begins, and a burst takes longer. */
+  /**
+   * Returns the limit for the number of failed calls with batching. Plain puts fail if they are in
+   * flight when the fault begins, and batching keeps a burst in flight for longer, so one extra
+   * burst of plain puts may fail per seed.
+   */
   private static int allowedFailures(CallWaits alone, CallMix load) {
     int inFlight = load == CallMix.PUTS ? SteadyBursts.LARGEST * SEEDS : 0;
     return (int) (alone.failed() * CHANCE) + inFlight;
@@ -99,7 +115,8 @@ class BatchedWaitsTest {
 
       SteadyBursts calls = new SteadyBursts(cluster, -seed, call);
       calls.runFor(ofMillis(40));
-      cluster.advance(ofMillis(seed % 8)); // so that the fault hits calls at every stage
+      // Vary the timing by seed, so that the fault hits calls at different stages.
+      cluster.advance(ofMillis(seed % 8));
       situation.fault().begin(cluster);
       calls.runFor(ofSeconds(3));
       cluster.members().forEach(SimulatedMember::heal);
@@ -107,7 +124,10 @@ class BatchedWaitsTest {
     }
   }
 
-  /** A single exactly-once put has two operations. */
+  /**
+   * Returns whether the request is a batch. Two operations are not enough, because an unbatched
+   * exactly-once put already has two.
+   */
   private static boolean isBatch(MessageLite request) {
     return request instanceof TxnRequest txn && txn.getSuccessCount() > 2;
   }

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * How long calls have waited for their result or failure.
+ * The latencies of a set of calls, both successful and failed.
  *
- * @param nanos one for each call, in ascending order
+ * @param nanos the latency of each call, in ascending order
  */
 record CallWaits(List<Long> nanos, int failed) {
   static final CallWaits NONE = new CallWaits(List.of(), 0);

@@ -20,7 +20,7 @@ enum PassingFault {
   LEADER_SLOW(PassingFault::leader, PassingFault::slowDown),
   CLUSTER_AWAY(SimulatedCluster::members, SimulatedMember::kill);
 
-  @SuppressWarnings("ImmutableEnumChecker") // has no state
+  @SuppressWarnings("ImmutableEnumChecker") // the functions are stateless
   private final Function<SimulatedCluster, List<SimulatedMember>> victims;
 
   @SuppressWarnings("ImmutableEnumChecker")

@@ -9,22 +9,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Makes bursts of calls at a fixed rate on simulated time, however long earlier calls take. Most
- * bursts become three requests, so round robin would send all batches to the same member if there
- * were not a varying number of calls in between.
+ * Starts bursts of calls at a fixed rate on simulated time, regardless of how long earlier calls
+ * take.
+ *
+ * <p>With batching, most bursts become three requests, so round robin would send all batches to the
+ * same member. To prevent that, a random number of extra calls is made between the bursts.
  */
 final class SteadyBursts {
   static final int LARGEST = 12;
   private static final Duration PAUSE = Duration.ofMillis(40);
 
   private final SimulatedCluster cluster;
-  private final Random sizes; // not that of the simulation, whose draws depend on the client
+  // Separate from the simulation's random generator, whose sequence depends on what the client
+  // does.
+  private final Random sizes;
   private final Function<String, CompletableFuture<?>> call;
   private final List<Long> waits = new ArrayList<>(); // in nanoseconds
   private int begun;
   private int failed;
 
-  /** Prepares calls, each of which is given a key. */
+  /** Creates a load generator that starts each call by passing a new key to {@code call}. */
   SteadyBursts(SimulatedCluster cluster, long seed, Function<String, CompletableFuture<?>> call) {
     this.cluster = cluster;
     this.sizes = new Random(seed);
@@ -53,7 +57,7 @@ final class SteadyBursts {
     }
   }
 
-  /** Waits for the end of all calls. */
+  /** Waits until all calls have finished, and returns their latencies. */
   CallWaits finish() {
     cluster.runUntil("all calls have ended", () -> waits.size() == begun);
     return new CallWaits(waits, failed);

@@ -15,7 +15,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class UnlistedKeysTest {
-  /** The separator, its neighbours, and the lowest byte. */
+  /**
+   * The characters in generated keys: the separator, the bytes just before and after it, a letter,
+   * and the lowest byte.
+   */
   private static final String ALPHABET = "/.0a\0";
 
   @Provide
@@ -28,7 +31,10 @@ class UnlistedKeysTest {
     return Arbitraries.strings().withChars(ALPHABET).ofMaxLength(1);
   }
 
-  /** Reads one key at a time, and splits at every opportunity. */
+  /**
+   * Imitates a listing of children that reads one key at a time, and splits the remaining range
+   * whenever it can.
+   */
   @Property
   void visitsEachChildOnceAndInKeyOrder(
       @ForAll("keys") Set<String> keys, @ForAll("prefixes") String prefix) {

@@ -64,7 +64,10 @@ class LatestLeasesTest {
     assertThat(releasedInTheEnd()).containsExactly(1L);
   }
 
-  /** Each lease lives for a minute, and has its revision as its id. */
+  /**
+   * Records a write with a new lease, which expires in one minute and uses the write's revision as
+   * its ID.
+   */
   private void write(String key, int epoch, long revision) {
     var expiry = scheduler.deadline(TimeUnit.MINUTES.toNanos(1));
     var lease = new WrittenLease(revision, epoch, revision, expiry, /* mayBeRepeated= */ false);

@@ -20,7 +20,10 @@ import java.util.concurrent.Executor;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** In a pool with one slot left, no slot is given to two writes, and none is lost. */
+/**
+ * Tests races in a pool that has one free slot left. No slot may be given to two writes, and no
+ * slot may be lost.
+ */
 @FullRun.ModelChecking
 public class SlotPoolRacesTest {
   private final SlotPool pool = SlotPool.of(new InlineCalls());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Caches over real sockets and threads. */
+/** Tests caches with real sockets and threads. */
 @Timeout(60)
 class CacheOverConnectionTest {
   private final WatchServers given = new WatchServers();

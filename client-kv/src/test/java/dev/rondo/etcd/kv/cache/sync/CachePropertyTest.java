@@ -23,7 +23,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * A cache under random changes, cuts, compactions and losses of members, beside the store itself.
+ * Tests that a cache matches the store during random writes, stream failures, compactions and
+ * member outages.
  */
 class CachePropertyTest {
   private static final List<Code> CODES =

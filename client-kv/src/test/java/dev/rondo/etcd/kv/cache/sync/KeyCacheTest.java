@@ -233,7 +233,7 @@ class KeyCacheTest {
         batch -> {
           if (heard.batches.size() == 1) {
             for (int i = 0; i < 60; i++) {
-              given.put(many); // the others run on meanwhile
+              given.put(many); // the cache keeps updating while this listener is busy
             }
             store.delete("key7");
             server.pump();
@@ -466,7 +466,7 @@ class KeyCacheTest {
     snapshotDifference.make(store);
 
     var reached = cache.whenAtLeast(Revision.of(store.revision()));
-    given.advance(ofMillis(60)); // the watch hears nothing yet
+    given.advance(ofMillis(60)); // the server has not sent the watch event yet
 
     assertThat(server.reads.get(server.reads.size() - 1).getMinModRevision()).isPositive();
     assertThat(reached).isNotDone();
@@ -505,7 +505,7 @@ class KeyCacheTest {
     given.advance(ofMillis(60));
     assertThat(reached).isCompleted();
     assertThat(cache.revision()).isEqualTo(Revision.of(4));
-    given.put("c"); // in one batch with both
+    given.put("c"); // arrives in the same batch as the put and the delete of "b"
 
     assertThat(heard.changes()).extracting(CacheChange::key).containsExactly(Bytes.utf8("c"));
     requireStoresState(cache);
@@ -763,7 +763,8 @@ class KeyCacheTest {
     store.put("a");
     KeyCache cache = cache();
     RestoreDetector history = server.history();
-    for (long cluster = 1; cluster <= 2; cluster++) { // as the responses to two writes would
+    // Imitate a restore: two write responses arrive with different cluster IDs.
+    for (long cluster = 1; cluster <= 2; cluster++) {
       history.observe(
           history.latest(),
           ResponseHeader.newBuilder().setClusterId(cluster).setRevision(2).build(),

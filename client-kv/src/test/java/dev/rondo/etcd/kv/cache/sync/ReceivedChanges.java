@@ -16,7 +16,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Writes down what a cache tells, makes a copy of it, and checks that it may be told. */
+/**
+ * A cache listener that records its callbacks, and asserts that they are consistent and in order.
+ * It also builds a copy of the cache's contents from them.
+ */
 final class ReceivedChanges implements CacheListener {
   final List<CacheSnapshot> starts = new ArrayList<>();
   final List<CacheBatch> batches = new ArrayList<>();

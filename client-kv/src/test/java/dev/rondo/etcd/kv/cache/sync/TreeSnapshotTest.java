@@ -25,7 +25,10 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/** A snapshot of a cache, beside a {@link TreeMap} to which the same is done. */
+/**
+ * Tests cache snapshots by applying the same operations to a {@link TreeMap} and comparing the
+ * results.
+ */
 class TreeSnapshotTest {
   private static Bytes key(int number) {
     return Bytes.utf8("key%05d".formatted(number));
@@ -157,7 +160,7 @@ class TreeSnapshotTest {
       }
       if (part.isEmpty()) {
         assertThat(map).isEmpty();
-        return; // a tree has no keys that may bound it further
+        return; // an empty view has no key that could serve as the bound of a narrower view
       }
     }
   }

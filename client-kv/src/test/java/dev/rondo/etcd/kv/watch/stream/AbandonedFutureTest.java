@@ -18,7 +18,10 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** However a caller stops waiting for a watch or a cache, nothing stays open. */
+/**
+ * Tests that nothing stays open when a caller stops waiting for a watch or a cache, no matter how
+ * the caller abandons the future.
+ */
 @ParameterizedClass(name = "{0}")
 @MethodSource("waysToGiveUp")
 class AbandonedFutureTest {
@@ -79,7 +82,7 @@ class AbandonedFutureTest {
   void closesACacheThatIsAboutToBeReturned() {
     var cache = given.kv.cache(KeyRange.all());
     given.time.runDue();
-    server.runUsers(); // the cache takes its contents
+    server.runUsers(); // delivers the initial contents to the cache
     given.time.runDue();
     assertThat(server.watches()).isOne();
     assertThat(cache).isNotDone();

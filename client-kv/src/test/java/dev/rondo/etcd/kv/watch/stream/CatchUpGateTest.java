@@ -100,7 +100,10 @@ class CatchUpGateTest {
     assertThat(server.reads).isEmpty();
   }
 
-  /** Starts a watch that has no events so far, because there are only puts. */
+  /**
+   * Starts a watch for deletes only. It receives no events, because the store's history contains
+   * only puts.
+   */
   private Watch watchDeletesFrom(long revision) {
     return given.watch(heard, options -> options.startRevision(Revision.of(revision)).noPuts());
   }

@@ -3,7 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchResponse;
 
-/** Where on a stream of a watch it is cut. */
+/** The point in a watch stream's sequence of messages at which a test breaks the stream. */
 enum CutPlace {
   BEFORE_CREATED,
   AFTER_CREATED,
@@ -11,12 +11,15 @@ enum CutPlace {
   BETWEEN_FRAGMENTS,
   AFTER_PROGRESS;
 
-  /** What was sent on one stream. Not safe for use by many threads. */
+  /** Tracks which kinds of messages have been sent on one stream. Not thread-safe. */
   static final class Sent {
-    private int batches; // of changes
+    private int batches; // the number of messages that contained events
     private boolean hasProgress;
 
-    /** Whether the place is right before {@code message}, which is next. */
+    /**
+     * Returns whether the stream has reached {@code place}, given that {@code message} is about to
+     * be sent.
+     */
     boolean isBefore(CutPlace place, WatchResponse message, ModelStore store) {
       boolean isEvents = message.getEventsCount() > 0;
       return switch (place) {

@@ -38,10 +38,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A cluster of three members that serve watches of one store, on fake time. They do what etcd does:
- * answer creates in order, send the history in batches and then each revision as it is made, in
- * fragments if told so, and never more messages than were asked for. Streams go to the first member
- * in the client's list that is not avoided.
+ * A fake cluster of three members that serve watches on one shared store, on fake time.
+ *
+ * <p>Like etcd, the members answer create requests in order, and send past revisions in batches and
+ * then each new revision. They split messages into fragments if {@link #fragment} is set, and never
+ * send more messages than the client has requested. A new stream goes to the first member in the
+ * client's endpoint list that the client is not avoiding.
  */
 public final class FakeWatchServer extends FakeCalls {
   public static final Endpoint A = Endpoint.parse("http://a:2379");
@@ -51,34 +53,40 @@ public final class FakeWatchServer extends FakeCalls {
   public final ModelStore store = new ModelStore();
   public final List<FakeWatchStream> fakeWatchStreams = new ArrayList<>();
   public final List<RangeRequest> reads = new ArrayList<>();
-  public final Deque<EtcdException> readFailures = new ArrayDeque<>(); // of the next reads
+  // The next reads fail with these exceptions, one each.
+  public final Deque<EtcdException> readFailures = new ArrayDeque<>();
   int maxTokenRenewals = TokenRejection.MAX_TOKEN_RENEWALS;
-  public final Set<Endpoint> down = new HashSet<>(); // end every stream
-  public final Set<Endpoint> silent = new HashSet<>(); // answer nothing
+  public final Set<Endpoint> down = new HashSet<>(); // these members fail every stream
+  public final Set<Endpoint> silent = new HashSet<>(); // these members ignore watch requests
   public boolean isConnected = true;
-  public boolean choosesIds; // as a proxy does
-  public boolean answersProgressEarly; // before the changes up to it, as etcd did once
+  public boolean choosesIds; // ignore the watch IDs that the client requests, as a proxy does
+  // Whether a progress response overtakes earlier changes, as it could in old etcd versions.
+  public boolean answersProgressEarly;
   public String version = "3.5.18";
   public boolean tellsAdministratorsOnly;
-  long statusMember; // reports the version; streams are those of member 0
+  long statusMember; // the member ID in status responses; streams always report member ID 0
   CompletableFuture<Void> readsAnswered = CompletableFuture.completedFuture(null);
-  public long readBehind; // the last revision that the member of the next read knows; 0 for all
-  public int fragment; // how many events there are in a message; 0 for no limit
-  public int historyBatch = 3; // how many revisions there are in a batch of the history
-  public int maxBytes =
-      Integer.MAX_VALUE; // a larger message ends its stream, as on a client's side
+  // If not 0, the next read is answered by a lagging member that is at this revision.
+  public long readBehind;
+  public int fragment; // the maximum number of events per message; 0 for no limit
+  public int historyBatch = 3; // the maximum number of revisions per batch
+  // Imitates the client's size limit for responses: a larger message fails its stream.
+  public int maxBytes = Integer.MAX_VALUE;
 
-  /** Sees each message before it leaves, and may end the stream. */
+  /** Called before each message is sent. The callback may end the stream. */
   public BiConsumer<FakeWatchStream, WatchResponse> beforeSending =
       (fakeWatchStream, message) -> {};
 
-  /** Says which requests to create a watch get no answer. */
+  /** Selects the create requests that the server never answers. */
   public Predicate<WatchCreateRequest> hangs = request -> false;
 
-  /** Runs after a watch was registered, and before the revision for the response is read. */
+  /**
+   * Runs after a watch has been registered, but before the server reads the current revision for
+   * the create response.
+   */
   public Runnable whenRegistered = () -> {};
 
-  /** Sees each request to create a watch, and returns the reason to refuse it; or "". */
+  /** Returns the reason for rejecting a create request, or "" to accept the request. */
   public Function<WatchCreateRequest, String> refusal = request -> "";
 
   private final FakeTime time;
@@ -111,12 +119,12 @@ public final class FakeWatchServer extends FakeCalls {
     return open().stream().mapToInt(fakeWatchStream -> fakeWatchStream.watches.size()).sum();
   }
 
-  /** Sends what there is to send. */
+  /** Sends the pending changes on all streams, and fails the streams of members that are down. */
   public void pump() {
     List.copyOf(fakeWatchStreams).forEach(FakeWatchStream::pump);
   }
 
-  /** Exchanges the endpoints of the client; streams to others leave. */
+  /** Replaces the client's endpoints, and fails the streams to the endpoints that were removed. */
   @Override
   public void endpoints(List<Endpoint> only) {
     super.endpoints(only);
@@ -155,7 +163,10 @@ public final class FakeWatchServer extends FakeCalls {
       return next > store.revision();
     }
 
-    /** The next batch of whole revisions, which may be empty. */
+    /**
+     * Returns the events of the next batch of whole revisions, and advances past them. The result
+     * may be empty.
+     */
     private List<Event> take() {
       List<Event> batch = new ArrayList<>();
       int revisions = 0;
@@ -172,7 +183,7 @@ public final class FakeWatchServer extends FakeCalls {
     }
   }
 
-  /** One stream, and the member's side of it. */
+  /** One watch stream. This class also plays the member that serves the stream. */
   public final class FakeWatchStream implements RpcStream<WatchRequest> {
     public final Endpoint endpoint;
     public final List<WatchRequest> requests = new ArrayList<>();
@@ -208,7 +219,7 @@ public final class FakeWatchServer extends FakeCalls {
       return requests.stream().filter(WatchRequest::hasCancelRequest).count();
     }
 
-    /** Ends the stream; null is a good end. */
+    /** Ends the stream with this failure, or normally if {@code failure} is null. */
     public void end(EtcdException failure) {
       if (!isOver) {
         isOver = true;
@@ -218,7 +229,10 @@ public final class FakeWatchServer extends FakeCalls {
       }
     }
 
-    /** The client hears of it on a thread of its connection, and not in the middle of a send. */
+    /**
+     * Runs a listener callback as a separate task. A real client gets callbacks on a thread of its
+     * connection, never in the middle of its own call to {@code send}.
+     */
     private void tell(Runnable news) {
       time.execute(() -> executor.execute(news));
     }
@@ -282,7 +296,9 @@ public final class FakeWatchServer extends FakeCalls {
       }
     }
 
-    /** Tells each watch of progress, as etcd does by itself. */
+    /**
+     * Sends a progress notification to each watch that has caught up, as etcd does periodically.
+     */
     public void progress() {
       pump();
       for (Watching watch : List.copyOf(watches.values())) {
@@ -297,12 +313,12 @@ public final class FakeWatchServer extends FakeCalls {
       return tellsAdministratorsOnly ? "" : version;
     }
 
-    /** Tells the client that the member shuts down. */
+    /** Tells the client to move its watches because the member is shutting down. */
     void planMove() {
       tell(() -> listener.onMovePlanned(() -> end(failure(Code.UNAVAILABLE))));
     }
 
-    /** Tells the client that its balancer has asked for progress. */
+    /** Tells the client that the balancer is sending a progress request on this stream. */
     void progressRequested() {
       tell(listener::onProgressRequested);
     }
@@ -388,7 +404,7 @@ public final class FakeWatchServer extends FakeCalls {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // only watches are streams here
+  @SuppressWarnings("unchecked") // this fake only opens watch streams
   public <Q, R> RpcStream<Q> open(Rpc<Q, R> rpc, Executor executor, StreamListener<R> listener) {
     FakeWatchStream fakeWatchStream =
         new FakeWatchStream(nextEndpoint(), executor, (StreamListener<WatchResponse>) listener);
@@ -398,7 +414,7 @@ public final class FakeWatchServer extends FakeCalls {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each answer belongs to its request
+  @SuppressWarnings("unchecked") // each response has the type that matches its request
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
     if (!(request instanceof RangeRequest read)) {

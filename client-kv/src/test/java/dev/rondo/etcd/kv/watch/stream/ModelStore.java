@@ -15,13 +15,17 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A key space with its history, as a watch sees it. Keys are text. */
+/**
+ * An in-memory model of etcd's key-value store and its history, for tests of watches and caches.
+ * Keys are strings.
+ */
 public final class ModelStore {
   public static final long CLUSTER = 0xc1;
 
   private final NavigableMap<Long, NavigableMap<String, KeyValue>> states = new TreeMap<>();
   private final NavigableMap<Long, List<Event>> changes = new TreeMap<>();
-  private final NavigableMap<Long, List<Event>> plainChanges = new TreeMap<>(); // no prev_kv
+  // The same changes without prev_kv.
+  private final NavigableMap<Long, List<Event>> plainChanges = new TreeMap<>();
   private long compacted;
 
   public ModelStore() {
@@ -40,12 +44,15 @@ public final class ModelStore {
     return states.lastEntry().getValue();
   }
 
-  /** What there was at {@code revision}. */
+  /** Returns the store's contents at {@code revision}. */
   public NavigableMap<String, KeyValue> state(long revision) {
     return states.floorEntry(revision).getValue();
   }
 
-  /** This many changes elsewhere, of which watches hear nothing. */
+  /**
+   * Advances the revision by {@code count} without any events, as if keys outside the watched
+   * ranges had changed.
+   */
   public void skip(int count) {
     states.put(revision() + count, state());
   }
@@ -58,7 +65,10 @@ public final class ModelStore {
     apply(new String[0], keys);
   }
 
-  /** One transaction; does nothing if it would change nothing. */
+  /**
+   * Applies the puts and deletes as one transaction. If no key changes, the revision stays the
+   * same.
+   */
   public void apply(String[] puts, String[] deletes) {
     long revision = revision() + 1;
     NavigableMap<String, KeyValue> state = new TreeMap<>(state());
@@ -104,7 +114,7 @@ public final class ModelStore {
     compacted = Math.max(compacted, revision);
   }
 
-  /** Goes back to {@code revision}, as etcd does that is restored from a backup. */
+  /** Rolls the store back to {@code revision}, as a restore from a backup does. */
   public void restore(long revision) {
     NavigableMap<String, KeyValue> then = state(revision);
     states.tailMap(revision, true).clear();
@@ -113,7 +123,10 @@ public final class ModelStore {
     plainChanges.tailMap(revision, false).clear();
   }
 
-  /** All changes from {@code revision} on, revision by revision, compacted ones included. */
+  /**
+   * Returns all changes at or after {@code revision}, grouped by revision. Includes changes that
+   * have been compacted.
+   */
   public NavigableMap<Long, List<Event>> from(long revision, boolean isPrevKv) {
     return (isPrevKv ? changes : plainChanges).tailMap(revision, true);
   }
@@ -126,7 +139,7 @@ public final class ModelStore {
     return answer(request, revision());
   }
 
-  /** What a member says that knows the revisions up to {@code last} only. */
+  /** Answers a read like a member that has only applied the revisions up to {@code last}. */
   public RangeResponse answer(RangeRequest request, long last) {
     long revision = request.getRevision() == 0 ? last : request.getRevision();
     KeyRange range = new KeyRange(bytes(request.getKey()), bytes(request.getRangeEnd()));

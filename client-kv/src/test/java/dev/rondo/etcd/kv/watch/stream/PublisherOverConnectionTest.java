@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests on real sockets which threads the subscribers of watches use. */
+/** Tests over real sockets on which threads the subscribers of a watch publisher run. */
 @Slow
 @Timeout(60)
 class PublisherOverConnectionTest {

@@ -21,11 +21,12 @@ import org.reactivestreams.tck.TestEnvironment;
 import org.reactivestreams.tck.flow.FlowPublisherVerification;
 
 /**
- * The Reactive Streams TCK for the publisher of a watch.
+ * Applies the Reactive Streams TCK (its conformance test suite) to the watch publisher.
  *
- * <p>Many of its tests need a stream that completes, which a watch never does. So the server sends
- * as many changes as the watched key says and then reports a compaction, and the TCK gets that one
- * error as the completion. All other signals, and the subscription, pass unchanged.
+ * <p>Many TCK tests need a stream that completes, but a watch never completes. As a workaround, the
+ * watched key is a number: the server sends that many changes and then reports a compaction, and
+ * this class turns the compaction error into {@code onComplete}. All other signals and the
+ * subscription are passed on unchanged.
  */
 final class PublisherRules extends FlowPublisherVerification<WatchBatch> implements AutoCloseable {
   private static final long SIGNAL_MILLIS = 30_000;
@@ -33,7 +34,10 @@ final class PublisherRules extends FlowPublisherVerification<WatchBatch> impleme
   private static final long POLL_MILLIS = 10;
   private static final long UNTIL_GC_MILLIS = 500;
 
-  /** Tests that ask for more cancel long before the end. */
+  /**
+   * The maximum number of changes that the server sends to a watch. TCK tests that ask for a longer
+   * stream cancel it long before they reach this limit.
+   */
   private static final long MAX_CHANGES = 1_000;
 
   private final ScriptedServer server = ScriptedServer.start();
@@ -47,7 +51,8 @@ final class PublisherRules extends FlowPublisherVerification<WatchBatch> impleme
   private Connection connect() {
     return Connection.builder()
         .endpoints(server.endpoint())
-        .liveness(Duration.ofHours(1), Duration.ofHours(1)) // the script cannot resume a watch
+        // Keep the liveness check from moving a watch, which the scripted server cannot resume.
+        .liveness(Duration.ofHours(1), Duration.ofHours(1))
         .build();
   }
 

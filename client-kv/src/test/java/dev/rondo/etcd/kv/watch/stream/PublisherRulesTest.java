@@ -11,8 +11,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.reactivestreams.tck.flow.support.PublisherVerificationRules;
 
 /**
- * Runs the {@link PublisherRules}, which are written for TestNG. Optional rules must hold too. Left
- * out are only the TCK's placeholders for rules that it cannot test.
+ * Runs the {@link PublisherRules} under JUnit, because the TCK is written for TestNG. The optional
+ * rules must pass too. Only the TCK's placeholders for rules that it cannot test are skipped.
  */
 @Slow
 class PublisherRulesTest {

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 
-/** Records its signals and their threads, and requests nothing by itself. */
+/**
+ * A subscriber that records the signals that it receives, and the threads on which they arrive. It
+ * creates no demand, so the test has to call {@code request}.
+ */
 class RecordingSubscriber implements Flow.Subscriber<WatchBatch> {
   final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
   final List<WatchEvent> events = new CopyOnWriteArrayList<>();

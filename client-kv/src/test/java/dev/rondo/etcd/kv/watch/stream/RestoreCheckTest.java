@@ -17,7 +17,7 @@ import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Watches of a store that goes back. */
+/** Tests watches on a store whose revision goes back because it is restored from a backup. */
 class RestoreCheckTest {
   private final WatchFixture given = new WatchFixture();
   private final FakeWatchServer server = given.server;

@@ -27,7 +27,10 @@ class ResyncTest {
   private final WatchFixture.RecordingWatchListener recordingWatchListener =
       new WatchFixture.RecordingWatchListener();
 
-  /** A store of five keys whose history before revision 6 is gone. */
+  /**
+   * Puts five keys, compacts the store at revision 6, and starts a watch at the compacted revision
+   * 2, so that the watch has to resync.
+   */
   private CompletableFuture<Watch> start(int bufferEvents) {
     for (int i = 0; i < 5; i++) {
       given.store.put("key" + i);
@@ -116,7 +119,7 @@ class ResyncTest {
             KeyRange.all(),
             options -> options.startRevision(Revision.of(2)).bufferEvents(2).resyncWhenCompacted(),
             recordingWatchListener);
-    given.time.runDue(); // no listener runs
+    given.time.runDue(); // runs the client's own tasks, but not the listener
 
     assertThat(server.reads).as("the next one is read when there is room").hasSize(1);
     given.run();

@@ -12,20 +12,21 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What happens to all who watch: changes, cuts, members that are lost and come back, and time.
+ * Generates the random steps that the property tests of watches and caches share: writes, stream
+ * failures, members that go down and come back, and the passing of time.
  *
- * @param codes with which streams end, besides in good order
+ * @param codes the error codes with which streams may fail; streams may also end normally
  */
 public record Trouble(WatchFixture given, List<Code> codes) {
   public static final List<Endpoint> MEMBERS = List.of(A, B, C);
 
-  /** How many kinds there are. */
+  /** The number of different kinds of step that {@link #happen} supports. */
   public static final int KINDS = 11;
 
   /**
-   * Lets it happen.
+   * Performs one step.
    *
-   * @param kind one of {@link #KINDS}, counted from 0
+   * @param kind the kind of step, from 0 to {@link #KINDS} - 1
    */
   public void happen(int kind, Random random) {
     FakeWatchServer server = given.server;
@@ -56,7 +57,10 @@ public record Trouble(WatchFixture given, List<Code> codes) {
     return codes.get(random.nextInt(codes.size()));
   }
 
-  /** Lets the server and the client go on, each of them perhaps. */
+  /**
+   * Decides randomly whether the server sends its pending changes, and whether the client runs its
+   * pending tasks.
+   */
   public void goOn(Random random) {
     if (random.nextInt(3) > 0) {
       given.server.pump();

@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** Events arrive once and in order, and a watch that found no room is notified when there is. */
+/**
+ * Tests races on a watch buffer. Events must arrive exactly once and in order, and a watch that has
+ * found the buffer full must be notified when there is room again.
+ */
 @FullRun.ModelChecking
 public class WatchBufferRacesTest {
   private static final WatchEvent FIRST = event(1);

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Consumers that are slower than the changes. */
+/** Tests watches whose listener consumes changes more slowly than they arrive. */
 class WatchBufferTest {
   private final WatchFixture given = new WatchFixture();
   private final FakeWatchServer server = given.server;
   private final WatchFixture.RecordingWatchListener recordingWatchListener =
       new WatchFixture.RecordingWatchListener();
 
-  /** Writes and lets the client take what comes, while no listener runs. */
+  /** Puts the keys and lets the client receive the events, but does not run any listener. */
   private void putUnheard(String... keys) {
     given.store.put(keys);
     server.pump();
@@ -34,7 +34,7 @@ class WatchBufferTest {
     return (WatchHandle) given.watch(recordingWatchListener, options);
   }
 
-  /** How many events there are in the buffer. */
+  /** Empties the watch's buffer, and returns how many events it contained. */
   private static int held(WatchHandle watch) {
     int held = 0;
     for (WatchBatch batch = watch.buffer().take(); batch != null; batch = watch.buffer().take()) {
@@ -79,7 +79,7 @@ class WatchBufferTest {
     var watch = slow(options -> options.bufferBytes(100));
 
     for (int i = 0; i < 100; i++) {
-      putUnheard("a2345678"); // and its value is a little longer
+      putUnheard("a2345678"); // 8 bytes for the key, and slightly more for its value
     }
 
     assertThat(watch.state()).isEqualTo(WatchState.BEHIND);

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Which watch a response to a creation is for, whatever server it is from. */
+/**
+ * Tests that each create response is matched to the right watch, whether the server uses the
+ * requested watch IDs or chooses its own.
+ */
 class WatchCreationTest {
   private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
 
@@ -52,7 +55,7 @@ class WatchCreationTest {
     return server.stream().creates().size();
   }
 
-  /** Puts a key, and sends the event to one watch alone. */
+  /** Puts a key, and sends the event only to the watch with this ID. */
   private void putFor(long id) {
     given.store.put("key");
     answer(
@@ -171,7 +174,10 @@ class WatchCreationTest {
     assertThat(server.open()).extracting(stream -> stream.endpoint).containsExactly(A, B);
   }
 
-  /** Their stream may be stuck, but it cannot be for the same watch each time. */
+  /**
+   * A creation that hangs may mean that the whole stream is stuck, so the idle watches fail over.
+   * If the same watch hangs again, that watch is the cause, and the idle watches stay.
+   */
   @Test
   void idleWatchesFailOverOnlyOnceWhenACreationHangs() {
     start(2);
@@ -215,7 +221,7 @@ class WatchCreationTest {
     assertThat(watches.get(0)).isCompleted();
   }
 
-  /** Old versions of etcd's proxy crash when they are asked. */
+  /** Old versions of etcd's gRPC proxy crash when they receive a progress request. */
   @Test
   void aServerThatChoosesTheIdsIsNotAskedForProgress() {
     server.choosesIds = true;

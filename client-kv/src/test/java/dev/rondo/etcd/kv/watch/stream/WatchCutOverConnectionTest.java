@@ -30,15 +30,16 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The cells of {@link WatchCutTest} with the ends that only a real connection has: the server says
- * that it goes, or nothing more is heard of it. They run at the same time, for silence takes some.
+ * Repeats the cases of {@link WatchCutTest} with the failures that only a real connection can have:
+ * the server sends an HTTP/2 GOAWAY, or stops responding. The cases run concurrently, because the
+ * client takes a while to detect a server that has stopped responding.
  */
 @Timeout(120)
 class WatchCutOverConnectionTest {
   private enum Break {
-    /** What is open may go on. */
+    /** The server sends GOAWAY, and open streams may continue. */
     GO_AWAY,
-    /** What is open is cut a moment later. */
+    /** The server sends GOAWAY, and the TCP connection is cut right afterwards. */
     GO_AWAY_AND_END,
     SILENCE;
 
@@ -86,7 +87,10 @@ class WatchCutOverConnectionTest {
     return cells.stream().map(cell -> DynamicTest.dynamicTest(cell.toString(), cell::check));
   }
 
-  /** One watch of two servers, each of which is broken once at the same place. */
+  /**
+   * One test case: a watch and two servers. The connection to each server breaks once, at the same
+   * {@link CutPlace}.
+   */
   private static final class Cell implements AutoCloseable, WatchListener {
     private final Break breaking;
     private final CutPlace place;
@@ -97,10 +101,10 @@ class WatchCutOverConnectionTest {
     private final List<WatchEnd> ends = new CopyOnWriteArrayList<>();
     private final AtomicInteger cuts = new AtomicInteger();
 
-    // Written under the lock of the servers.
-    private volatile long firstCreatedAt; // the store's revision then
-    private volatile boolean hasForgotten; // where it began
-    private volatile long last; // the revision of what was written after both cuts; 0 before
+    // The following fields are written while holding the lock of the WatchServers.
+    private volatile long firstCreatedAt; // the store's revision when the watch was created
+    private volatile boolean hasForgotten; // the client resumed the watch without a start revision
+    private volatile long last; // the revision of the final write after all cuts; 0 until then
     private WatchServers.@Nullable ServerWatch current;
     private CutPlace.Sent sent = new CutPlace.Sent(); // on the current stream
 
@@ -137,26 +141,34 @@ class WatchCutOverConnectionTest {
         given.store.put("gap" + cuts, "other" + cuts);
         given.servers.forEach(server -> server.proxy().heal());
         breaking.begin(serverWatch.server);
-        current = null; // a stream that lives on begins anew
+        current = null; // if the stream survives the break, track its messages from scratch
       }
       sent.add(message);
       if (message.getCreated() && serverWatch.request.getStartRevision() == 0) {
-        firstCreatedAt = message.getHeader().getRevision(); // the last one if others were lost
+        // If earlier create responses were lost, the latest one counts.
+        firstCreatedAt = message.getHeader().getRevision();
         hasForgotten |= watch.isDone();
       }
     }
 
-    /** A stream that goes on is created once. */
+    /**
+     * Returns how often the connection should break. A stream survives a plain GOAWAY, so the watch
+     * is created only once, and there is only one chance to break before its creation.
+     */
     private int wantedCuts() {
       return breaking == Break.GO_AWAY && place == CutPlace.BEFORE_CREATED ? 1 : 2;
     }
 
-    /** Lets something happen if it must, and says whether all was heard. */
+    /**
+     * Makes the next write that this case needs, if any. Returns whether the listener has received
+     * all changes.
+     */
     boolean goOn() {
       if (last > 0) {
         return toldUpTo() >= last;
       }
-      // Where calls wait, silence is noticed sooner than among quiet streams.
+      // The client detects an unresponsive server sooner if a call is waiting for it than if there
+      // are only idle streams.
       var unused = given.kv.async().get("key");
       if (cuts.get() < wantedCuts()) {
         given.put("g", "h", "i");

@@ -19,8 +19,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Cuts the streams of a watch, twice, at each place where that may hurt and with each end that
- * there is, while changes go on: nothing may be lost, doubled or split.
+ * Breaks a watch's stream twice while writes continue, for each combination of a {@link CutPlace}
+ * and a way in which the stream can end. No revision may be lost, duplicated or split across
+ * batches.
  */
 class WatchCutTest {
   private enum Start {
@@ -32,11 +33,11 @@ class WatchCutTest {
   private final WatchFixture.RecordingWatchListener recordingWatchListener =
       new WatchFixture.RecordingWatchListener();
   private int cuts;
-  private long firstCreatedAt; // the store's revision then
+  private long firstCreatedAt; // the store's revision when the watch was first created
   private FakeWatchServer.@Nullable FakeWatchStream current;
   private CutPlace.Sent sent = new CutPlace.Sent(); // on the current stream
 
-  /** An empty code is an end in good order. */
+  /** Returns all test cases. An empty code means that the stream ends normally. */
   static Stream<Arguments> cells() {
     Stream<Optional<Code>> ends =
         Stream.concat(

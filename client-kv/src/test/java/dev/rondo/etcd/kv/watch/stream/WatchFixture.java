@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** A cluster on fake time, and a client of it. */
+/** A {@link FakeWatchServer} on fake time, together with a client that uses it. */
 public final class WatchFixture {
   public static final Duration TICK = Duration.ofMillis(1);
 
@@ -32,7 +32,10 @@ public final class WatchFixture {
   public final ModelStore store = server.store;
   public final AsyncKvClient kv = TestClient.over(server);
 
-  /** Writes down what a watch tells, and checks that it may be told. */
+  /**
+   * A watch listener that records its callbacks. It asserts that the changes in each batch are in
+   * order, that no revision appears in two batches, and that no batch follows the end of the watch.
+   */
   public static final class RecordingWatchListener implements WatchListener {
     public final List<WatchEvent> events = new ArrayList<>();
     public final List<WatchBatch> batches = new ArrayList<>();
@@ -99,7 +102,10 @@ public final class WatchFixture {
     run();
   }
 
-  /** Runs what is due now, and what that left to do for users, until nothing is. */
+  /**
+   * Runs the client's due tasks and the application callbacks that they trigger, until none are
+   * left. Does not advance the time.
+   */
   public void run() {
     advance(Duration.ZERO);
   }
@@ -112,7 +118,7 @@ public final class WatchFixture {
     }
   }
 
-  /** What a watch from {@code revision} on tells. */
+  /** Returns the changes that a watch starting at {@code revision} should deliver. */
   public List<WatchEvent> changesFrom(long revision) {
     return changesFrom(revision, false);
   }

@@ -173,7 +173,10 @@ class WatchManagerTest {
     assertThat(recordingWatchListener.changes()).isEqualTo(given.changesFrom(3)).hasSize(1);
   }
 
-  /** Whether the change in between arrives must not matter. */
+  /**
+   * A change is made between the registration of the watch and the create response. The watch must
+   * skip that change, whether the server delivers it or the stream breaks first.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void startsAfterTheRevisionOfItsCreationThoughAnEarlierChangeFollows(boolean isCutOff) {
@@ -308,7 +311,7 @@ class WatchManagerTest {
     var hold = new ArrayList<WatchResponse>();
     server.beforeSending = (fakeWatchStream, message) -> hold.add(message);
     var watch = given.kv.watch(KeyRange.all(), recordingWatchListener);
-    given.time.runDue(); // it is created, and nobody was told
+    given.time.runDue(); // the server has created the watch, but the future is not complete yet
 
     watch.cancel(false);
     given.run();
@@ -526,11 +529,14 @@ class WatchManagerTest {
     assertThat(watch.revision()).isEqualTo(Revision.of(2));
   }
 
-  /** The answer was under way when the watch was created, and says nothing about it. */
+  /**
+   * A progress response that was already in flight when a watch was created says nothing about that
+   * watch.
+   */
   @Test
   void ignoresProgressThatMayHaveBeenMeantForEarlierWatches() {
     given.watch(new WatchFixture.RecordingWatchListener());
-    given.advance(ofMinutes(1)); // so that it asks, and believes
+    given.advance(ofMinutes(1)); // so that the client requests progress, and trusts the responses
     given.put("a");
     given.put("b");
     Watch late =
@@ -588,7 +594,10 @@ class WatchManagerTest {
         .containsExactly(new WatchEvent.Progress(Revision.of(2)));
   }
 
-  /** Before the list of what servers may not say, and what they say. */
+  /**
+   * Returns responses that a correct server would never send on a stream whose only watch has
+   * already been created.
+   */
   private static List<Function<FakeWatchServer.FakeWatchStream, WatchResponse.Builder>> nonsense() {
     return List.of(
         fakeWatchStream -> fakeWatchStream.message(77).addEvents(event(3)),
@@ -600,7 +609,7 @@ class WatchManagerTest {
         stream -> stream.message(-1).setCreated(true));
   }
 
-  /** What is wrong with one watch, after revision 2. */
+  /** Returns event lists that are invalid for a watch that has already received revision 2. */
   private static List<List<Event>> wrongEvents() {
     return List.of(
         List.of(event(2)),
@@ -712,7 +721,7 @@ class WatchManagerTest {
     assertThat(server.reads).hasSize(1);
   }
 
-  /** Etcd 3.4 says "permission denied" to an expired token. */
+  /** etcd 3.4 reports an expired token as "permission denied". */
   @Test
   void resumesIfAPermissionDenialWasCausedByAnExpiredToken() {
     Watch watch = given.watch(recordingWatchListener);

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Watches over real sockets and threads. */
+/** Tests watches with real sockets and threads. */
 @Timeout(60)
 @Slow
 class WatchOverConnectionTest {
@@ -83,7 +83,7 @@ class WatchOverConnectionTest {
         .flatMap(code -> Stream.of(Arguments.of(code, null), Arguments.of(code, "some text")));
   }
 
-  /** OK is an end in good order. */
+  /** The status {@code OK} covers a stream that the server ends normally. */
   @ParameterizedTest
   @MethodSource("ends")
   @Execution(ExecutionMode.CONCURRENT)
@@ -92,7 +92,7 @@ class WatchOverConnectionTest {
         (call, create) -> {
           boolean isFirst = given.calls().size() == 1;
           if (isFirst) {
-            call.fail(code.toStatus().withDescription(text)); // before it is created
+            call.fail(code.toStatus().withDescription(text)); // before the watch is created
           }
           return !isFirst;
         };
@@ -152,7 +152,10 @@ class WatchOverConnectionTest {
     assertThat(watch.end()).isEmpty();
   }
 
-  /** etcd registers a watch before it reads the revision for the response to its creation. */
+  /**
+   * etcd first registers a watch, and only then reads the revision for the create response, so a
+   * change can happen in between.
+   */
   @Test
   void aChangeDuringWatchCreationDoesNotDisturbOtherWatches() {
     List<WatchEvent> neighbour = new CopyOnWriteArrayList<>();

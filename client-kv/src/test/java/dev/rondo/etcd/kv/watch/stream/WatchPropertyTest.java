@@ -20,8 +20,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * Random changes, cuts, compactions, losses of members and exchanges of the list of endpoints,
- * against the store's own history.
+ * Compares what a watch delivers with the store's history, during random writes, stream failures,
+ * compactions, member outages and changes to the endpoint list.
  */
 class WatchPropertyTest {
   private static final List<Code> CODES =
@@ -37,7 +37,8 @@ class WatchPropertyTest {
   private final Trouble trouble = new Trouble(given, CODES);
   private final FakeWatchServer server = given.server;
   private final ModelStore store = given.store;
-  private final TreeMap<String, KeyValue> copy = new TreeMap<>(); // what the listener makes of it
+  // A copy of the store, which the listener builds from the watch events.
+  private final TreeMap<String, KeyValue> copy = new TreeMap<>();
 
   private void happen(Random random, boolean withCompactions) {
     int kind = random.nextInt(withCompactions ? 13 : 12);
@@ -49,7 +50,7 @@ class WatchPropertyTest {
     trouble.goOn(random);
   }
 
-  /** At least one of the members, in any order. */
+  /** Returns a random non-empty subset of the members, in random order. */
   private static List<Endpoint> someOf(Random random) {
     List<Endpoint> shuffled = new ArrayList<>(Trouble.MEMBERS);
     Collections.shuffle(shuffled, random);
@@ -71,7 +72,8 @@ class WatchPropertyTest {
       @ForAll @IntRange(min = 0, max = 10) int start,
       @ForAll boolean isPrevKv) {
     var random = new Random(seed);
-    server.version = random.nextBoolean() ? "3.5.16" : "3.5.18"; // see HistoryCheck
+    // Only 3.5.16 needs the HistoryCheck, so this covers watches with and without that check.
+    server.version = random.nextBoolean() ? "3.5.16" : "3.5.18";
     var recordingWatchListener = new WatchFixture.RecordingWatchListener();
     for (int i = 0; i < 5; i++) {
       happen(random, false);
@@ -107,7 +109,7 @@ class WatchPropertyTest {
     assertThat(given.time.waiting()).isZero();
   }
 
-  /** Nothing at or below a revision comes after progress to that revision. */
+  /** Returns whether each progress event is followed only by changes with higher revisions. */
   private static boolean progressIsTrue(List<WatchEvent> events) {
     long progress = 0;
     for (WatchEvent event : events) {
@@ -125,7 +127,8 @@ class WatchPropertyTest {
   void aCopyBuiltFromEventsMatchesTheStoreDespiteCompactions(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 12) int bufferEvents) {
     var random = new Random(seed);
-    server.version = random.nextBoolean() ? "3.5.16" : "3.5.18"; // see HistoryCheck
+    // Only 3.5.16 needs the HistoryCheck, so this covers watches with and without that check.
+    server.version = random.nextBoolean() ? "3.5.16" : "3.5.18";
     var recordingWatchListener = new WatchFixture.RecordingWatchListener();
     recordingWatchListener.onBatch = batch -> batch.events().forEach(this::apply);
     var watch =

@@ -20,16 +20,17 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Two servers on real sockets that serve watches of one store, and a client of both. All watched
- * ranges are the whole store.
+ * Two servers on real sockets that serve watches on one shared store, together with a client that
+ * uses both. The servers ignore the key range of a watch, and treat it as a watch on the whole
+ * store.
  */
 public final class WatchServers implements AutoCloseable {
-  /** A watch on a stream, open or not. */
+  /** The server's side of one watch. Its stream may already have ended. */
   public static final class ServerWatch {
     public final ScriptedServer server;
     private final ScriptedCall<WatchRequest, WatchResponse> call;
     public final WatchCreateRequest request;
-    private long next; // guarded by the servers
+    private long next; // guarded by the enclosing WatchServers
 
     private ServerWatch(
         ScriptedServer server,
@@ -48,7 +49,7 @@ public final class WatchServers implements AutoCloseable {
     }
   }
 
-  /** Sees a message before it leaves. */
+  /** A callback that runs before a server sends a watch message. */
   public interface Gate {
     void beforeSending(ServerWatch serverWatch, WatchResponse message);
   }
@@ -59,15 +60,18 @@ public final class WatchServers implements AutoCloseable {
   public final Connection connection;
   public final KvClient kv;
 
-  /** Sees each request to create a watch, and says whether it is to be answered. */
+  /** Decides for each create request whether the server answers it. */
   public volatile BiPredicate<ScriptedCall<WatchRequest, WatchResponse>, WatchCreateRequest> gate =
       (call, create) -> true;
 
-  /** Runs after a watch was registered, and before the revision for the response is read. */
+  /**
+   * Runs after a watch has been registered, but before the server reads the current revision for
+   * the create response.
+   */
   public volatile Runnable whenRegistered = () -> {};
 
   public volatile Gate beforeSending = (watching, message) -> {};
-  public volatile boolean isFragmenting; // each event is a message then
+  public volatile boolean isFragmenting; // whether each event is sent in a separate message
 
   private final List<ServerWatch> watches = new ArrayList<>(); // guarded by this
 
@@ -117,7 +121,10 @@ public final class WatchServers implements AutoCloseable {
     serverWatch.call.send(message);
   }
 
-  /** Sends revision by revision, with those that are made meanwhile. */
+  /**
+   * Sends the watch's pending revisions one by one, including any that are written during the
+   * sending.
+   */
   private void pump(ServerWatch serverWatch) {
     while (serverWatch.next <= store.revision() && !serverWatch.call.isOver()) {
       List<Event> events =
@@ -137,19 +144,19 @@ public final class WatchServers implements AutoCloseable {
     }
   }
 
-  /** Writes, and tells the watches that there are. */
+  /** Puts the keys in one transaction, and sends the events to all open watches. */
   public synchronized void put(String... keys) {
     store.put(keys);
     open(watches).forEach(this::pump);
   }
 
-  /** Deletes, and tells the watches that there are. */
+  /** Deletes the keys in one transaction, and sends the events to all open watches. */
   public synchronized void delete(String... keys) {
     store.delete(keys);
     open(watches).forEach(this::pump);
   }
 
-  /** Tells each watch of progress, as etcd does by itself. */
+  /** Sends a progress notification to each open watch, as etcd does periodically. */
   public synchronized void progress() {
     for (ServerWatch serverWatch : open(watches)) {
       send(serverWatch, message(serverWatch).build());
@@ -160,7 +167,7 @@ public final class WatchServers implements AutoCloseable {
     return all.stream().filter(serverWatch -> !serverWatch.call.isOver()).toList();
   }
 
-  /** All streams that there ever were. */
+  /** Returns all watch streams of both servers, including the streams that have ended. */
   public List<ScriptedCall<WatchRequest, WatchResponse>> calls() {
     return servers.stream()
         .flatMap(server -> server.calls(WatchGrpc.getWatchMethod()).stream())

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A message that is larger than the client takes ends its stream, and one watch at most. */
+/**
+ * Tests messages that exceed the client's size limit. Such a message fails its whole stream, but
+ * must end at most the one watch that it was meant for.
+ */
 class WatchTooLargeTest {
   private static final String LARGE = "k".repeat(1_000);
 
@@ -33,8 +36,8 @@ class WatchTooLargeTest {
   private final FakeWatchServer server = given.server;
   private final WatchFixture.RecordingWatchListener recordingWatchListener =
       new WatchFixture.RecordingWatchListener();
-  private final List<WatchFixture.RecordingWatchListener> others =
-      new ArrayList<>(); // of deletions alone
+  // The listeners of the other watches, which receive only deletes.
+  private final List<WatchFixture.RecordingWatchListener> others = new ArrayList<>();
   private final List<Watch> watchesOfOthers = new ArrayList<>();
 
   private void watchBeside(int count) {
@@ -149,7 +152,10 @@ class WatchTooLargeTest {
     assertThat(watchesOfOthers).allMatch(other -> other.state() == WatchState.ACTIVE);
   }
 
-  /** Etcd sends what it has before it has answered the creation as one message. */
+  /**
+   * etcd does not split a watch's events into fragments until it has sent the create response, so
+   * one oversized message can be a coincidence.
+   */
   @Test
   void continuesIfARetryDeliversFragments() {
     server.maxBytes = 500;
@@ -193,7 +199,7 @@ class WatchTooLargeTest {
     for (int i = 0; i < 12; i++) {
       given.store.put("key" + i);
     }
-    Set<WatchResponse> refused = new HashSet<>(); // each, once
+    Set<WatchResponse> refused = new HashSet<>(); // each message is too large only the first time
     server.beforeSending =
         (fakeWatchStream, message) -> {
           boolean isNew = message.getEventsCount() > 0 && refused.add(message);
