@@ -182,7 +182,8 @@ class ListingsTest {
     put("a");
     put("b");
     tracked(leases.selfHealing(TTL), ended).close();
-    LeaseId lost = leases.grant(TTL).id(); // the simulated log retains this instance
+    // The simulated cluster's log retains this instance, so the test tracks a copy.
+    LeaseId lost = leases.grant(TTL).id();
     leases.keep(tracked(new LeaseId(lost.value()), ended));
     leases.revoke(lost);
     cluster.advance(TTL);

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class CodeTest {
   /**
-   * One of etcd's errors: text, gRPC code up to etcd 3.5 and from 3.6, and what a write that gets
-   * it may assume.
+   * One of etcd's errors: its text, its gRPC code up to etcd 3.5 ({@code oldCode}) and since 3.6
+   * ({@code newCode}), and the outcome of a write that fails with this error.
    */
   record ExpectedError(String constant, String text, int oldCode, int newCode, String outcome) {
     static ExpectedError parse(String line) {

@@ -22,7 +22,9 @@ class CodecTest {
         Bytes.utf8(key), Bytes.utf8(value), Revision.of(2), Revision.of(7), 3, LeaseId.NONE);
   }
 
-  /** A codec that does whatever it is told when it decodes. */
+  /**
+   * A codec that decodes by calling the given function, and passes on even its checked exceptions.
+   */
   private record Broken(Callable<Long> decoder) implements Codec<Long> {
     @Override
     public Bytes encode(Long value) {
@@ -39,7 +41,7 @@ class CodecTest {
       }
     }
 
-    @SuppressWarnings("unchecked") // as Kotlin does it
+    @SuppressWarnings("unchecked") // throws an undeclared checked exception, as Kotlin can
     private static <E extends Exception> void sneak(Exception thrown) throws E {
       throw (E) thrown;
     }
@@ -140,7 +142,7 @@ class CodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // as users might whose compiler does not look
+  @SuppressWarnings("NullAway") // a user's codec may return null if no tool checks for that
   void throwsDecodingExceptionIfACodecThrowsACheckedExceptionOrReturnsNull() {
     var checked = new Exception("thrown by the test");
     var throwing =

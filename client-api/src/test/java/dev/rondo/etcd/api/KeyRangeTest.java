@@ -46,7 +46,10 @@ class KeyRangeTest {
     assertThat(KeyRange.key(start).contains(key)).isEqualTo(key.equals(start));
   }
 
-  /** Short keys of few different bytes, so that prefixes and limits do occur. */
+  /**
+   * Generates short keys from only a few different bytes, so that common prefixes and boundary
+   * cases occur.
+   */
   @Provide
   Arbitrary<Bytes> keys() {
     return Arbitraries.of((byte) 0, (byte) 1, (byte) 'a', (byte) 0x7f, (byte) 0x80, (byte) 0xff)

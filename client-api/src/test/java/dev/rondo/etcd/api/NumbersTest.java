@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** The numbers that have a type of their own. */
+/** Tests the types that wrap a number, such as revisions, lease IDs and member IDs. */
 class NumbersTest {
   @Test
   void aRevisionIsNeverNegative() {

@@ -32,10 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests channels that gRPC gives up as soon as they connect, because a setting throws. */
+/**
+ * Tests channels that gRPC shuts down as soon as they start to connect, because a custom channel
+ * setting throws an exception.
+ */
 @Timeout(60)
 class BrokenChannelTest {
-  /** Logs each of these failures with a stack trace. */
+  /** The gRPC logger that reports each broken channel with a stack trace. The tests turn it off. */
   private final Logger grpcLog = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
@@ -86,7 +89,8 @@ class BrokenChannelTest {
           .hasMessageContaining(
               "the gRPC channel has failed, and the client is replacing it (thrown by the test)");
 
-      assertThat(events).hasSizeBetween(2, 10); // after 0, 20, 40, 80 and 160 ms
+      // With backoff, the channel is replaced after 0, 20, 40, 80 and 160 ms.
+      assertThat(events).hasSizeBetween(2, 10);
       isBroken = false;
       get(calls);
     }

@@ -35,11 +35,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests event loops that have ended or are blocked. One of Netty's loops ends when an {@link Error}
- * is thrown in it, for example because memory runs out. It does not close its connections then.
+ * Tests event loops that have died or are blocked. A Netty event loop dies when an {@link Error} is
+ * thrown in it, for example because memory runs out, and leaves its connections open.
  */
 @Timeout(60)
-@SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
+@SuppressWarnings("deprecation") // the successor of NioEventLoopGroup needs Netty 4.2
 @Slow
 class BrokenEventLoopTest {
 
@@ -48,7 +48,7 @@ class BrokenEventLoopTest {
   private final CountDownLatch end = new CountDownLatch(1);
   private final Connection connection = connect(server);
 
-  /** Which of the two event loops has ended or is blocked. */
+  /** Which of the two event loops has died or is blocked. */
   enum Which {
     FIRST,
     SECOND,
@@ -91,7 +91,7 @@ class BrokenEventLoopTest {
 
     try (Connection late = connect(server)) {
       await()
-          .during(Duration.ofSeconds(4)) // an attempt has three
+          .during(Duration.ofSeconds(4)) // longer than the connect timeout of 3 s
           .until(() -> late.endpoints().get(0).lastFailure().isEmpty());
       end.countDown();
 
@@ -113,15 +113,18 @@ class BrokenEventLoopTest {
   void aMemberThatIgnoresTheFirstProbeIsNotConnectedAfterAStall() {
     try (ScriptedServer silent = ScriptedServer.start()) {
       silent.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
-      // Or further attempts would begin meanwhile, of which the last has more time.
+      // Allow only one connection. Otherwise the client would open more connections in parallel,
+      // and the last one might start after the connect timeout has doubled.
       try (Connection late = builder(silent).maxConnectionsPerEndpoint(1).build()) {
         silent.awaitReceived(MaintenanceGrpc.getStatusMethod(), 1);
-        // On a busy machine an attempt may end before it probes. The next has twice the time.
+        // On a busy machine, the first connection attempt may time out before it sends its probe.
+        // The next attempt then has twice the timeout.
         String earlier = lastReason(late);
         int seconds = earlier.isEmpty() ? 3 : 6;
         loops(Which.BOTH).forEach(loop -> loop.execute(this::block));
         await().until(silent.calls(MaintenanceGrpc.getStatusMethod()).get(0)::isCancelled);
-        end.countDown(); // the probe has missed its deadline, while the attempt has time left
+        // By now the probe has missed its deadline, but the connection attempt has time left.
+        end.countDown();
 
         assertThat(await().until(() -> lastReason(late), now -> !now.equals(earlier)))
             .isEqualTo("no response from the server within " + seconds + " s");

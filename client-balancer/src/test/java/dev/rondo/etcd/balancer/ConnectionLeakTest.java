@@ -63,7 +63,7 @@ class ConnectionLeakTest {
               });
       assertThat(bridge.accepted()).isGreaterThanOrEqualTo(200);
     }
-    // the server uses gRPC's shared event loops, which end one second after it was closed
+    // The server uses gRPC's shared event loops, which stop one second after the server is closed.
     await().untilAsserted(() -> assertThat(threads("grpc-")).isEmpty());
   }
 
@@ -90,8 +90,8 @@ class ConnectionLeakTest {
   }
 
   /**
-   * gRPC releases a connection attempt after five seconds, so there are always about twelve of
-   * them, and those from other tests.
+   * gRPC keeps a finished connection attempt in memory for five seconds. About twelve connection
+   * objects are therefore always reachable, in addition to any from other tests.
    */
   @Test
   @Timeout(120)

@@ -291,7 +291,10 @@ class ConnectionTest {
         .count();
   }
 
-  /** Waits until calls can go to each endpoint. Its status says "connected" a moment earlier. */
+  /**
+   * Waits until calls can be routed to every endpoint. An endpoint's status says {@code CONNECTED}
+   * slightly before that is possible.
+   */
   static void awaitAllInUse(Connection connection) {
     await().until(() -> connected(connection) == connection.endpoints().size());
     for (EndpointStatus status : connection.endpoints()) {
@@ -299,7 +302,10 @@ class ConnectionTest {
     }
   }
 
-  /** Waits until calls no longer go to a server. Its status has the reason a moment earlier. */
+  /**
+   * Waits until calls are no longer routed to a server. The endpoint's status reports the failure
+   * slightly before routing changes.
+   */
   static void awaitOutOfUse(Connection connection, ScriptedServer server, String reason) {
     awaitFailureAt(connection, Endpoint.parse(server.endpoint()), reason);
   }

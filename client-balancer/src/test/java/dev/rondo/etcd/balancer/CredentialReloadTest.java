@@ -115,7 +115,8 @@ class CredentialReloadTest {
     Connection connection =
         Connection.builder()
             .endpoints(servers.stream().map(ScriptedServer::endpoint).toList())
-            .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would retry reads, too
+            // With the default times, a brief CPU stall would also cause reads to be retried.
+            .liveness(PATIENCE, PATIENCE)
             .listener(events::add)
             .tls(
                 Tls.builder()
@@ -178,7 +179,7 @@ class CredentialReloadTest {
       isOver.set(true);
       for (Future<Integer> each : calling) {
         assertThat(each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-            .isPositive(); // throws the failure of a call
+            .isPositive(); // get() throws if a call has failed
       }
       assertThat(events)
           .filteredOn(
@@ -259,7 +260,7 @@ class CredentialReloadTest {
     start(1);
     ScriptedServer server = servers.get(0);
     try (Connection connection = connected()) {
-      server.on(RANGE, (request, call) -> {}); // the response follows below
+      server.on(RANGE, (request, call) -> {}); // the test sends the response later
       CompletableFuture<RangeResponse> slow =
           Calls.over(connection)
               .async()
@@ -345,7 +346,7 @@ class CredentialReloadTest {
     }
   }
 
-  /** The end of a stream, with or without a failure. */
+  /** A future that completes when a stream closes, with the stream's failure if it has one. */
   private static final class CallEnd<R> extends CompletableFuture<Optional<EtcdException>>
       implements StreamListener<R> {
     @Override

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which changes of files are used, and when, with fake time. */
+/** Tests on fake time which changes to the TLS files are loaded, and when. */
 class CredentialReloaderTest {
   private static final Certificates CERTIFICATES = Certificates.create();
   private static final CertificateFiles OLD = CERTIFICATES.client("old");

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests endpoints from a real DNS server. */
+/** Tests endpoint discovery from SRV records, with a real DNS server. */
 @Timeout(90)
 @Slow
 class DnsSrvTest {

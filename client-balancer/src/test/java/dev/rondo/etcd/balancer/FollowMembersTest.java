@@ -37,7 +37,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests how a connection uses member lists, including those that real clusters return rarely. */
+/**
+ * Tests how a connection follows the member list, including lists that real clusters rarely return.
+ */
 @Timeout(60)
 @Slow
 class FollowMembersTest {

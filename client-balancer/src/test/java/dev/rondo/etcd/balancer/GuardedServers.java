@@ -48,7 +48,7 @@ public final class GuardedServers implements AutoCloseable {
   private final AtomicInteger tokens = new AtomicInteger();
   private final Set<String> valid = ConcurrentHashMap.newKeySet();
 
-  /** The writes that were applied, without those that were refused. */
+  /** The keys of the writes that were applied. Rejected writes are not included. */
   final List<String> writes = new CopyOnWriteArrayList<>();
 
   public GuardedServers(int number) {
@@ -111,7 +111,11 @@ public final class GuardedServers implements AutoCloseable {
     return call.headers().get(TOKEN);
   }
 
-  /** Lets each server accept the token of a connection, and waits until it is no longer young. */
+  /**
+   * Sends a read to each server, so that every server has accepted the connection's token. Then
+   * waits until the token is old enough for a rejection to trigger a new login ({@link
+   * Token#isYoung}).
+   */
   void settleToken(Connection connection) {
     var calls = (GrpcCalls) Calls.over(connection);
     for (String url : urls()) {

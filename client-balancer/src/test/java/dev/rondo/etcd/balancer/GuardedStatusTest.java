@@ -57,7 +57,11 @@ class GuardedStatusTest {
     servers.close();
   }
 
-  /** Lets a member report that the third one leads, but only its ids to calls without a token. */
+  /**
+   * Scripts a member whose status reports the third member as the leader. The status requires a
+   * token. Without a token, the client can learn only the cluster ID and the member ID, from the
+   * header of a transaction response.
+   */
   private void member(int index, long cluster) {
     ResponseHeader header =
         ResponseHeader.newBuilder().setClusterId(cluster).setMemberId(index + 1).build();
@@ -155,7 +159,7 @@ class GuardedStatusTest {
     assertThat(put(connection)).succeedsWithin(Timed.limit(Duration.ofSeconds(5)));
   }
 
-  /** A member that lags behind does not respond to calls with a token that it does not know yet. */
+  /** A lagging member does not respond to calls whose token it does not know yet. */
   @Test
   void aMemberThatAnswersOnlyProbesWithoutATokenStaysConnected() {
     ScriptedServer behind = servers.get(2);

@@ -50,7 +50,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests TLS handshakes with an SSL context from the user and with our own. */
+/**
+ * Tests TLS handshakes, both with an SSL context that the application supplies and with the context
+ * that Rondo builds.
+ */
 @Timeout(60)
 @Slow
 class HandshakeTest {
@@ -87,7 +90,7 @@ class HandshakeTest {
     }
   }
 
-  /** Trusts the CA, and presents a client certificate. */
+  /** Returns an SSL context that trusts the test CA and presents a client certificate. */
   private static SSLContext context(String protocol) throws Exception {
     CertificateFiles client = CERTIFICATES.client();
     KeyStore store = KeyStore.getInstance("PKCS12");
@@ -210,13 +213,15 @@ class HandshakeTest {
 
   @Test
   void reportsAFailedHandshakeIfThereIsNoCommonCipherSuite() throws Exception {
-    String cbc = "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"; // not offered: HTTP/2 forbids it
+    // The client does not offer this cipher suite, because HTTP/2 forbids it.
+    String cbc = "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA";
     try (ScriptedServer server =
             answering(
                 ScriptedServer.builder().tls(OWN).protocols("TLSv1.2").cipherSuites(cbc).start());
         Connection connection = connect(server, Tls.builder().trust(CERTIFICATES.ca()).build())) {
-      // etcd and newer versions of Netty send an alert; older ones close the connection.
-      // BoringSSL names it in upper case, and the JDK, which is tried next, in lower case.
+      // etcd and newer versions of Netty send a TLS alert, while older versions of Netty close the
+      // connection. BoringSSL reports the alert in upper case. The JDK's TLS implementation, to
+      // which the client then falls back, reports it in lower case.
       assertRefused(connection, "(?i)handshake_failure|Connection closed while performing TLS");
     }
   }

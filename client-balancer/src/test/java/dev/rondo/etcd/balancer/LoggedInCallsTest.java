@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the calls of a user with a password, over two servers that require a token. */
+/** Tests calls with password authentication, against two servers that require a token. */
 @Timeout(30)
 @Slow
 class LoggedInCallsTest {
@@ -62,9 +62,11 @@ class LoggedInCallsTest {
       Connection.builder()
           .endpoints(servers.urls())
           .user(USER, PASSWORD)
-          .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would repeat a login
+          // With the default times, a brief CPU stall would cause a login to be retried.
+          .liveness(PATIENCE, PATIENCE)
           .policy(
-              PickPolicy.ROUND_ROBIN) // which neither hedges reads nor compares members by reads
+              // This policy sends no hedged reads and no reads to compare the members' latency.
+              PickPolicy.ROUND_ROBIN)
           .listener(events::add)
           .build();
 
@@ -109,7 +111,7 @@ class LoggedInCallsTest {
         .toList();
   }
 
-  /** Does not respond to logins until the test does. */
+  /** Makes the servers leave logins unanswered, so that the test can respond to them later. */
   private void holdLogins() {
     servers
         .all()
@@ -213,7 +215,8 @@ class LoggedInCallsTest {
 
     EtcdException failure = failure(get(within(Calls.over(connection), Duration.ofSeconds(4))));
 
-    assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE); // each login has succeeded
+    // The code is not an authentication error, because every login has succeeded.
+    assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
     assertThat(failure).isExactlyInstanceOf(EtcdException.class).hasMessageContaining(text);
     assertThat(servers.logins()).isBetween(1, 4);
   }
@@ -347,10 +350,10 @@ class LoggedInCallsTest {
             (request, call) ->
                 call.fail(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
 
-    awaitAllInUse(connection); // which logs in
+    awaitAllInUse(connection); // this makes calls, so the client logs in
     int before = servers.get(1).received(AuthGrpc.getAuthenticateMethod()).size();
 
-    for (int i = 0; i < 2; i++) { // one of the two logins starts there
+    for (int i = 0; i < 2; i++) { // one of the two logins goes to the failing server first
       servers.expire();
       Blocking.await(get());
     }
@@ -420,7 +423,9 @@ class LoggedInCallsTest {
     assertThat(failure).hasMessage("get: the client was closed");
   }
 
-  /** Closes in good order on another thread, and returns once new calls are refused. */
+  /**
+   * Starts a graceful close on another thread, and returns once the connection rejects new calls.
+   */
   private CompletableFuture<Boolean> beginToClose() {
     var closed = CompletableFuture.supplyAsync(() -> connection.close(Duration.ofSeconds(20)));
     await().until(() -> connection.outageReason().isPresent());

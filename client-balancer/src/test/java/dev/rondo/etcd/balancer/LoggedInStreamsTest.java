@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the streams of a user with a password, over a server that requires a token. */
+/** Tests streams with password authentication, against a server that requires a token. */
 @Timeout(30)
 class LoggedInStreamsTest {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
@@ -196,7 +196,8 @@ class LoggedInStreamsTest {
 
     stream.tokenRejected(Code.AUTH_OLD_REVISION);
     working(new Heard());
-    stream.tokenRejected(Code.AUTH_OLD_REVISION); // too late: this is the old token
+    // This rejection is ignored, because the stream's token has already been replaced.
+    stream.tokenRejected(Code.AUTH_OLD_REVISION);
     working(new Heard());
 
     assertThat(servers.logins()).isEqualTo(2);

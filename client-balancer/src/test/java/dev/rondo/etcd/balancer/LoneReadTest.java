@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests a single read, when no other read shows which member responds. The balancer's quorum probe
- * is a read that only returns a count.
+ * Tests failover of a single read, when there are no other reads that show which members respond.
+ * The scripted servers recognize the client's quorum probes as count-only reads.
  */
 @Timeout(30)
 @Measured
@@ -41,7 +41,7 @@ class LoneReadTest {
   private final Connection connection =
       Connection.builder()
           .endpoints(slow.endpoint(), fine.endpoint())
-          // a long threshold, so that only the probes for a quorum move reads
+          // The threshold is so long that only quorum probes can make a read fail over.
           .liveness(Duration.ofMinutes(1), Duration.ofMillis(500))
           .listener(events::add)
           .build();
@@ -61,7 +61,10 @@ class LoneReadTest {
     fine.close();
   }
 
-  /** Does not respond to reads, and responds to quorum probes only if {@code hasQuorum}. */
+  /**
+   * Makes the slow member leave reads unanswered. It answers quorum probes only if {@code
+   * hasQuorum} is true.
+   */
   private void hold(boolean hasQuorum) {
     slow.scriptQuorumProbes();
     slow.on(

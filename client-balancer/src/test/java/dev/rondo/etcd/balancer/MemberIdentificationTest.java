@@ -60,7 +60,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how a connection uses the status of members: their cluster, learners, and the leader. */
+/**
+ * Tests how a connection uses the members' status responses to identify their cluster, the learners
+ * and the leader.
+ */
 @Timeout(60)
 @Slow
 class MemberIdentificationTest {
@@ -109,7 +112,10 @@ class MemberIdentificationTest {
     servers.get(index).on(MaintenanceGrpc.getStatusMethod(), (request, call) -> call.reply(status));
   }
 
-  /** As a member without its leader does. A response would show that the leader is alive. */
+  /**
+   * Makes a server leave quorum probes unanswered, like a member that has lost its leader. A
+   * response would tell the client that the leader is alive.
+   */
   private static void ignoreQuorumProbes(ScriptedServer server) {
     server.scriptQuorumProbes();
     server.on(
@@ -265,7 +271,7 @@ class MemberIdentificationTest {
     leader.proxy().blackhole();
     CompletableFuture<PutResponse> inFlight = put(calls);
     Endpoint suspect = Endpoint.parse(leader.endpoint());
-    // One goes to the leader, and leaves once that is suspect.
+    // One of these reads goes to the leader, and fails over once the leader's verdict is SILENT.
     servers.forEach(each -> get(calls, LOCAL_GET));
     await()
         .until(
@@ -471,7 +477,8 @@ class MemberIdentificationTest {
     await().until(() -> connected(connection) == 2);
 
     CompletableFuture<PutResponse> write = put(calls);
-    servers.get(1).awaitReceived(MaintenanceGrpc.getStatusMethod(), 8); // probed repeatedly
+    // Wait until the client has asked for the new leader several times.
+    servers.get(1).awaitReceived(MaintenanceGrpc.getStatusMethod(), 8);
     assertThat(write).isNotDone();
     assertThat(puts()).containsExactly(0, 0, 0);
     member(1, CLUSTER, 8, 3, false);
@@ -482,8 +489,9 @@ class MemberIdentificationTest {
   }
 
   /**
-   * From etcd 3.6 on, these refusals have another status than errors of a cluster without a leader.
-   * The member sends them without asking the others.
+   * Since etcd 3.6, these rejections have a different gRPC status than the errors of a cluster
+   * without a leader. They still do not prove that there is a leader, because the member sends them
+   * without contacting the other members.
    */
   @ParameterizedTest
   @CsvSource({"true, rpc not supported for learner", "false, not capable"})
@@ -506,7 +514,8 @@ class MemberIdentificationTest {
     CompletableFuture<RangeResponse> read =
         calls.call(GET, RangeRequest.getDefaultInstance(), answer -> answer);
     CompletableFuture<PutResponse> write = put(calls);
-    servers.get(1).awaitReceived(KVGrpc.getRangeMethod(), 3); // the read, and probes because of it
+    // Wait for the read, and for the quorum probes that the overdue read triggers.
+    servers.get(1).awaitReceived(KVGrpc.getRangeMethod(), 3);
     servers.get(1).awaitReceived(MaintenanceGrpc.getStatusMethod(), 30);
     assertThat(write).isNotDone();
     assertThat(read).isNotDone();

@@ -13,7 +13,9 @@ import java.util.List;
 public record OpenSsl(Path folder) {
   public static final String PASSWORD = "open sesame";
 
-  /** Creates a file with a command, to which {@code -out} and the name are added. */
+  /**
+   * Runs an openssl command with {@code -out name} appended, and returns the file that it creates.
+   */
   public Path file(String name, String... command) {
     List<String> words = new ArrayList<>(List.of(command));
     words.addAll(List.of("-out", name));
@@ -21,7 +23,9 @@ public record OpenSsl(Path folder) {
     return folder.resolve(name);
   }
 
-  /** Creates an {@code EC PRIVATE KEY}, after a block with the parameters of the curve. */
+  /**
+   * Creates a PEM file with an {@code EC PARAMETERS} block followed by an {@code EC PRIVATE KEY}.
+   */
   Path ecKey(String curve) {
     return file(curve + ".key", "ecparam", "-genkey", "-name", curve);
   }

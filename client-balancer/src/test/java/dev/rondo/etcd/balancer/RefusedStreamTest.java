@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests writes whose stream the server refuses: they are repeated exactly if none was processed.
+ * Tests writes whose HTTP/2 stream the server refuses. Such a write is retried if, and only if, the
+ * server is known not to have processed it.
  */
 @Timeout(30)
 class RefusedStreamTest {
@@ -56,7 +57,10 @@ class RefusedStreamTest {
     }
   }
 
-  /** A proxy may report what happened between it and a member in the words of its own gRPC. */
+  /**
+   * If a member refuses a proxy's stream, the proxy may pass on the error text of its own gRPC
+   * library. That text looks as if the client's stream had been refused.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

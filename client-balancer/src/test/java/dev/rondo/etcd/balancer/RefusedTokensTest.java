@@ -28,19 +28,28 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests what a call reports if its deadline falls into an attempt that follows refused tokens. */
+/**
+ * Tests which error a call reports if the server rejects its token in the first attempts, and the
+ * deadline expires during a later attempt.
+ */
 @Timeout(60)
 @Slow
 class RefusedTokensTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** Attempts are half a second apart, so this many take more than half of the timeout. */
+  /**
+   * A number of rejections that uses up more than half of the timeout, since attempts are half a
+   * second apart.
+   */
   private static final int MANY = 4;
 
   @AutoClose private final ScriptedServer server = ScriptedServer.start();
   private final GrpcTuning.Builder tuning = GrpcTuning.builder();
 
-  /** Makes a call whose first attempts are refused, and whose next one gets no response. */
+  /**
+   * Makes a call and returns its failure. The server rejects the token in the first {@code
+   * refusals} attempts, and does not respond to the next attempt.
+   */
   private <Q, R> EtcdException failure(Rpc<Q, R> rpc, Q request, int refusals) {
     server.on(
         rpc.method(),

@@ -32,20 +32,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An HTTP/2 server that refuses the first streams without processing them, as servers do that are
- * overloaded or about to stop. It responds to status requests, and to each other request as to a
- * put.
+ * An HTTP/2 server that refuses the first streams without processing them, like a server that is
+ * overloaded or shutting down. It always answers status requests. Every other request that it does
+ * not refuse gets a put response.
  */
 final class RefusingServer implements AutoCloseable {
-  /** How to end a stream. */
+  /** How the server refuses a stream. */
   enum Refusal {
-    /** Resets the stream with the code for unprocessed requests. */
+    /** Resets the stream with {@code REFUSED_STREAM}, which means the request was not processed. */
     RESET(Http2Error.REFUSED_STREAM),
-    /** Resets the stream with another code, after which the request may have been processed. */
+    /** Resets the stream with {@code CANCEL}, which means the request may have been processed. */
     CANCEL(Http2Error.CANCEL),
-    /** Closes the connection, and says that it did not see the stream. */
+    /** Closes the connection with a {@code GOAWAY} that says that the stream was not processed. */
     GO_AWAY(Http2Error.NO_ERROR),
-    /** The same because of an error, for which gRPC does not vouch. */
+    /**
+     * Like {@link #GO_AWAY}, but with an error code. In this case, gRPC does not guarantee that the
+     * request was not processed.
+     */
     GO_AWAY_WITH_ERROR(Http2Error.INTERNAL_ERROR);
 
     private final Http2Error code;

@@ -56,7 +56,8 @@ class RetryTest {
   private final List<Integer> visits = new CopyOnWriteArrayList<>();
   private final Connection connection =
       Connection.builder()
-          .policy(PickPolicy.LEADER_FOR_WRITES) // no copies or probes among the attempts
+          // This policy sends no hedged reads or latency probes, which would count as attempts.
+          .policy(PickPolicy.LEADER_FOR_WRITES)
           .endpoints(servers.stream().map(ScriptedServer::endpoint).toList())
           .listener(events::add)
           .build();
@@ -372,7 +373,8 @@ class RetryTest {
         calls
             .with(calls.settings().with(settings -> settings.idempotent(true)))
             .call(PUT, PutRequest.getDefaultInstance(), response -> response);
-    await().until(() -> visits.size() >= 10); // by now, it spends nearly all its time in backoffs
+    // After this many attempts, the write is almost certainly waiting in a backoff.
+    await().until(() -> visits.size() >= 10);
 
     connection.close();
 

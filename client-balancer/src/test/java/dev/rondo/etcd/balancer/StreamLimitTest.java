@@ -45,8 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests servers that limit the streams of a connection, with more calls than that. The first member
- * leads, so all writes go there.
+ * Tests servers that limit the number of concurrent streams on a connection, with more calls than
+ * the limit allows. The first member is the leader, so it gets all writes.
  */
 @Timeout(60)
 class StreamLimitTest {
@@ -76,7 +76,7 @@ class StreamLimitTest {
     leads(1, 1);
   }
 
-  /** Connects with a probe timeout that a moment without CPU time does not exceed. */
+  /** Connects with a probe timeout so long that a brief CPU stall cannot exceed it. */
   private void connect() {
     connect(Connection.builder().liveness(Duration.ofMillis(100), PATIENCE));
   }
@@ -96,7 +96,7 @@ class StreamLimitTest {
     follower.close();
   }
 
-  /** Has both members report the leader. */
+  /** Makes both members report the given member as the leader. */
   private void leads(long memberId, long term) {
     leader.on(
         MaintenanceGrpc.getStatusMethod(),
@@ -114,7 +114,7 @@ class StreamLimitTest {
         .build();
   }
 
-  /** Opens a stream to the leader that receives nothing. */
+  /** Opens a stream to the leader. The stream never receives a message. */
   private void openStream() {
     RpcStream<LeaseKeepAliveRequest> stream =
         calls
@@ -144,11 +144,15 @@ class StreamLimitTest {
         .toList();
   }
 
-  /** Leaves writes without a response until the member has responded to two probes. */
+  /**
+   * Starts writes that the leader leaves unanswered, and returns once the leader has received two
+   * more status probes.
+   */
   private List<CompletableFuture<PutResponse>> putSlowly(Calls over) {
     leader.on(KVGrpc.getPutMethod(), (request, call) -> {});
     List<CompletableFuture<PutResponse>> puts = put(over);
-    leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 25); // all but the stream and 24 probes
+    // The writes get all streams except the keep-alive stream and the 24 reserved for probes.
+    leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 25);
     int probes = leader.received(MaintenanceGrpc.getStatusMethod()).size();
     leader.awaitReceived(MaintenanceGrpc.getStatusMethod(), probes + 2);
     return puts;
@@ -200,7 +204,8 @@ class StreamLimitTest {
   @Test
   void writesThatFoundNoFreeStreamWereNotApplied() {
     connect();
-    // Other writes leave the queue whenever the leader is late with a probe.
+    // Pin the writes to the leader. Unpinned writes would leave the queue whenever the leader is
+    // slow to answer a probe.
     Calls pinned = calls.at(Endpoint.parse(leader.endpoint()));
     putSlowly(pinned);
     int sent = leader.received(KVGrpc.getPutMethod()).size();
@@ -226,7 +231,7 @@ class StreamLimitTest {
     assertThat(streamEnd).isNotDone();
   }
 
-  /** Otherwise, watches could take all streams of a connection, and calls would wait forever. */
+  /** If watches could take all streams of a connection, calls would wait forever. */
   @Test
   void longLivedStreamsLeaveRoomForCalls() {
     connect();
@@ -240,7 +245,7 @@ class StreamLimitTest {
     assertThat(streamEnd).isNotDone();
   }
 
-  /** A lease may expire if its renewal waits for all calls that came before. */
+  /** A lease could expire if its keep-alive stream had to wait behind all queued calls. */
   @Test
   void aStreamIsOpenedBeforeTheCallsThatWait() {
     connect();
@@ -265,7 +270,7 @@ class StreamLimitTest {
     assertThat(streamEnd).isNotDone();
   }
 
-  /** Returns how a call has failed; null if it has succeeded. */
+  /** Waits for a call, and returns its failure, or null if it has succeeded. */
   private static @Nullable EtcdException failure(CompletableFuture<?> call) {
     return call.handle((response, failure) -> (EtcdException) failure)
         .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)

@@ -113,7 +113,7 @@ class UnresponsiveEndpointTest {
     return Calls.over(made);
   }
 
-  /** Returns how many reads a server has received, without the client's quorum probes. */
+  /** Returns how many reads a server has received, not counting the client's quorum probes. */
   private static long reads(ScriptedServer server) {
     return server.received(KVGrpc.getRangeMethod()).stream()
         .filter(read -> !read.getCountOnly())
@@ -132,7 +132,7 @@ class UnresponsiveEndpointTest {
     return calls.call(PUT, PutRequest.getDefaultInstance(), answer -> answer);
   }
 
-  /** Makes calls until the next one goes to the first endpoint. */
+  /** Makes reads until it is the first endpoint's turn to get the next read. */
   private void untilTheNextGoesToTheFirst(Calls calls) {
     long before = reads(first);
     get(calls);
@@ -141,16 +141,19 @@ class UnresponsiveEndpointTest {
     }
   }
 
-  /** Writes take turns of their own. */
+  /**
+   * Makes writes until it is the first endpoint's turn to get the next write. Writes have their own
+   * round-robin order, separate from reads.
+   */
   private void untilTheNextWriteGoesToTheFirst(Calls calls) {
     while (second.received(KVGrpc.getPutMethod()).isEmpty()) {
       Blocking.await(put(calls));
     }
   }
 
-  /** Heals the first endpoint, and makes calls until it receives one. */
+  /** Makes the first endpoint reachable again, and makes reads until that endpoint receives one. */
   private void healTheFirstAndAwaitARead(Calls calls) {
-    long old = reads(first) + 1; // the read in the black hole may still arrive
+    long old = reads(first) + 1; // the read that the proxy has held back may still arrive
     first.proxy().heal();
     await()
         .untilAsserted(
@@ -190,7 +193,7 @@ class UnresponsiveEndpointTest {
             second);
     untilTheNextGoesToTheFirst(calls);
     first.proxy().blackhole();
-    get(calls); // has waited there, and makes it suspect
+    get(calls); // waits at the first endpoint until its verdict is SILENT, then fails over
     long before = reads(second);
 
     get(calls);
@@ -230,7 +233,8 @@ class UnresponsiveEndpointTest {
     untilTheNextGoesToTheFirst(calls);
     first.proxy().blackhole();
     get(calls);
-    await().until(() -> connected(connection) == 1); // until then it is only suspect
+    // The endpoint is SILENT at first, and is disconnected only later.
+    await().until(() -> connected(connection) == 1);
 
     healTheFirstAndAwaitARead(calls);
 
@@ -321,7 +325,7 @@ class UnresponsiveEndpointTest {
     first.proxy().heal();
     first.awaitReceived(KVGrpc.getPutMethod(), 1);
     int asked = first.received(MaintenanceGrpc.getStatusMethod()).size();
-    await() // for longer than a probe may take: the member is slow, but alive
+    await() // Wait for longer than the probe timeout. The member is slow with the write, but alive.
         .until(() -> first.received(MaintenanceGrpc.getStatusMethod()).size() > asked + 40);
     first.calls(KVGrpc.getPutMethod()).get(0).reply(PutResponse.getDefaultInstance());
 
@@ -417,7 +421,9 @@ class UnresponsiveEndpointTest {
             });
   }
 
-  /** As while a member is defragmented: it responds to nobody until that is done. */
+  /**
+   * Imitates a member that is being defragmented, which answers no request until it has finished.
+   */
   @Test
   void aMemberBusyWithABlockingRequestKeepsItsCallsButLosesItsStreams() {
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
@@ -443,7 +449,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
+  @SuppressWarnings("deprecation") // the successor of NioEventLoopGroup needs Netty 4.2
   void aWriteOutlastsAStallOfItsEventLoop() {
     NioEventLoopGroup loops = new NioEventLoopGroup(2); // one for each connection
     CompletableFuture<Boolean> stall = new CompletableFuture<>();
@@ -457,7 +463,8 @@ class UnresponsiveEndpointTest {
       List<CompletableFuture<PutResponse>> writes = List.of(put(calls), put(calls));
 
       await()
-          .during(Duration.ofSeconds(1)) // longer than a silent member stays connected
+          // Wait for longer than the client takes to disconnect from a silent member.
+          .during(Duration.ofSeconds(1))
           .until(() -> writes.stream().anyMatch(CompletableFuture::isDone));
       assertThat(writes).as("the write on the stalled loop").anyMatch(write -> !write.isDone());
       stall.complete(true);
@@ -478,7 +485,8 @@ class UnresponsiveEndpointTest {
         Connection.builder()
             .endpoints(first.endpoint())
             .liveness(Duration.ofMillis(100), Duration.ofSeconds(10))
-            .maxConnectionsPerEndpoint(1) // spare attempts to connect would cancel their probes
+            // Parallel connection attempts would cancel their probes, and fail the check below.
+            .maxConnectionsPerEndpoint(1)
             .listener(events::add)
             .build();
     connection = made;
@@ -491,11 +499,12 @@ class UnresponsiveEndpointTest {
     first.awaitReceived(MaintenanceGrpc.getStatusMethod(), before + 1);
 
     await()
-        .during(Duration.ofSeconds(4)) // longer than a probe takes at most by default
+        // Wait for longer than the client would wait for a probe with the default settings.
+        .during(Duration.ofSeconds(4))
         .until(
             () ->
                 first.calls(MaintenanceGrpc.getStatusMethod()).stream()
-                    .skip(before) // those of attempts to connect
+                    .skip(before) // the probes that were sent while connecting
                     .noneMatch(ScriptedCall::isCancelled));
 
     assertThat(end).isNotDone();

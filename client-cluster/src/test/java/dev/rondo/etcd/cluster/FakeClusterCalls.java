@@ -20,9 +20,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Answers calls from a script and remembers them; streams are played by the test itself. */
+/**
+ * A fake that answers calls from scripts and records them. For streams, the test itself acts as the
+ * server, through {@link FakeStream}.
+ */
 public final class FakeClusterCalls extends FakeCalls {
-  /** A call as it was made. */
+  /** A recorded call. */
   public record Made(
       Rpc<?, ?> rpc, Message request, Optional<Endpoint> endpoint, CallSettings settings) {
     public <Q extends Message> Q request(Class<Q> type) {
@@ -30,12 +33,14 @@ public final class FakeClusterCalls extends FakeCalls {
     }
   }
 
-  /** Answers one call, now or later; the endpoint is empty where any will do. */
+  /**
+   * Answers one call, immediately or later. The endpoint is empty unless the call is pinned to one.
+   */
   public interface CallScript<Q, R> {
     CompletableFuture<R> answer(Optional<Endpoint> endpoint, Q request);
   }
 
-  /** What all calls over one connection share. */
+  /** The state that this fake shares with the copies that {@code with} and {@code at} return. */
   private record Shared(
       List<Endpoint> endpoints,
       FakeTime time,
@@ -83,7 +88,7 @@ public final class FakeClusterCalls extends FakeCalls {
   }
 
   @SuppressWarnings("unchecked")
-  public // tests know what they opened
+  public // the test knows the message types of the stream that it has opened
   <Q, R> FakeStream<Q, R> stream() {
     return (FakeStream<Q, R>) shared.streams.get(shared.streams.size() - 1);
   }
@@ -92,7 +97,7 @@ public final class FakeClusterCalls extends FakeCalls {
     return !shared.streams.isEmpty();
   }
 
-  /** The scheduler and the executor. */
+  /** Returns the fake time, which serves as both the scheduler and the executor. */
   public FakeTime time() {
     return shared.time;
   }
@@ -109,7 +114,7 @@ public final class FakeClusterCalls extends FakeCalls {
 
   @Override
   public Calls at(Endpoint endpoint) {
-    super.at(endpoint); // checks it
+    super.at(endpoint); // throws if the endpoint is unknown
     return new FakeClusterCalls(shared, settings(), Optional.of(endpoint));
   }
 

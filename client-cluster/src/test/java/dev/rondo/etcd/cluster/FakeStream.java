@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** A stream whose other end is the test. */
+/** A stream for which the test acts as the server. */
 public final class FakeStream<Q, R> implements RpcStream<Q> {
   private final Rpc<Q, R> rpc;
   private final Optional<Endpoint> endpoint;
@@ -37,7 +37,9 @@ public final class FakeStream<Q, R> implements RpcStream<Q> {
     this.listener = listener;
   }
 
-  /** Delivers a message on this thread; fails if it was not asked for. */
+  /**
+   * Delivers a message on the calling thread. Fails the test if the client has not requested one.
+   */
   public void deliver(R message) {
     synchronized (this) {
       assertThat(requested).as("messages asked for").isPositive();
@@ -46,12 +48,12 @@ public final class FakeStream<Q, R> implements RpcStream<Q> {
     listener.onMessage(message);
   }
 
-  /** Ends the stream in good order, on this thread. */
+  /** Completes the stream normally, on the calling thread. */
   public void end() {
     listener.onEnd(null);
   }
 
-  /** Breaks the stream, on this thread. */
+  /** Fails the stream, on the calling thread. */
   public void fail(EtcdException failure) {
     listener.onEnd(failure);
   }
@@ -72,7 +74,7 @@ public final class FakeStream<Q, R> implements RpcStream<Q> {
     return isCancelled;
   }
 
-  /** How many messages the client waits for. */
+  /** Returns how many messages the client has requested but not yet received. */
   public synchronized int requested() {
     return requested;
   }

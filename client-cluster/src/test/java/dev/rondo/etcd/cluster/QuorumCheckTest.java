@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests on simulated time what a check of the quorum says, and when. */
+/** Tests on simulated time what {@code checkQuorum} reports, and how long it takes. */
 class QuorumCheckTest {
   private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests on simulated time what an observer is told. */
+/** Tests on simulated time what the client reports to a {@link CallObserver}. */
 class CallObserverTest {
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
 
@@ -308,7 +308,7 @@ class CallObserverTest {
     assertThat(events).isNotEmpty().allMatch(ConnectionEvent.Disconnected.class::isInstance);
   }
 
-  @SuppressWarnings("NullAway") // one of the faults
+  @SuppressWarnings("NullAway") // one of the observers returns null on purpose
   static List<CallObserver> faultyObservers() {
     return List.of(
         call -> {

@@ -35,7 +35,7 @@ class KeyTextTest {
         arguments(hex("fffe6100"), "\\xff\\xfea\\x00"), // UTF-16
         arguments(hex("c08a"), "\\xc0\\x8a"), // an overlong line feed
         arguments(hex("eda080"), "\\xed\\xa0\\x80"), // a surrogate
-        arguments(hex("61e6b3"), "a\\xe6\\xb3")); // a part of a character
+        arguments(hex("61e6b3"), "a\\xe6\\xb3")); // a truncated UTF-8 sequence
   }
 
   @ParameterizedTest

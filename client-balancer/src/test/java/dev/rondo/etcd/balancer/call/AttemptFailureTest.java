@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the codes for gRPC's statuses, with texts that gRPC really sends. */
+/** Tests how gRPC statuses are mapped to error codes, using texts that gRPC really sends. */
 class AttemptFailureTest {
   private static AttemptFailure failure(Status status) {
     return AttemptFailure.of(

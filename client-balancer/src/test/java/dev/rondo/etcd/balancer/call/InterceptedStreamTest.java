@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests a stream whose interceptor passes on the responses on a thread of its own. */
+/** Tests a stream whose gRPC interceptor delivers the responses on its own thread. */
 class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
       Rpcs.Lease.KEEP_ALIVE.named("keep alive");

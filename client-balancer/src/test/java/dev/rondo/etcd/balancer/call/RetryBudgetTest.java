@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the limit on all retries of a connection. */
+/** Tests the retry budget, which limits the retry rate of all calls of a connection together. */
 class RetryBudgetTest {
   private static final long LONG = Duration.ofMinutes(10).toNanos();
 
@@ -50,7 +50,7 @@ class RetryBudgetTest {
   @Test
   void successesReleaseWaitingRetriesSoThatABacklogClearsInAFewRounds() {
     List<CompletableFuture<Void>> turns = turns(11_000);
-    budget.succeeded(); // the first of those in flight
+    budget.succeeded(); // the first of the 1,000 retries in flight succeeds
 
     int rounds = 0;
     for (long seen = 1_000; granted(turns) < 11_000; rounds++) {

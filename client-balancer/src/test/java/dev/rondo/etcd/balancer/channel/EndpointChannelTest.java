@@ -52,7 +52,7 @@ class EndpointChannelTest {
   private final Scheduler scheduler = Scheduler.start();
   private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
-  private volatile @Nullable Runnable onNextChange; // in gRPC's synchronization context
+  private volatile @Nullable Runnable onNextChange; // runs in gRPC's synchronization context
 
   private final EndpointChannel channel =
       new EndpointChannel(
@@ -188,7 +188,10 @@ class EndpointChannelTest {
     await().until(() -> events.contains(new ConnectionEvent.LeaderSeen(MemberId.of(6), 2)));
   }
 
-  /** Lets the server lead a cluster and serve reads, and returns the header of its status. */
+  /**
+   * Makes the server report itself as the leader of a cluster and answer reads. Returns the header
+   * of its status response.
+   */
   private ResponseHeader leads(long clusterId, long memberId, long term) {
     ResponseHeader header =
         ResponseHeader.newBuilder()
@@ -204,7 +207,7 @@ class EndpointChannelTest {
     return header;
   }
 
-  /** The files with the credentials may have changed just before the close. */
+  /** This can happen if the TLS files change just before the channel is closed. */
   @Test
   void replacingConnectionsAfterCloseLogsNoGrpcError() {
     List<LogRecord> failures = new CopyOnWriteArrayList<>();
@@ -236,7 +239,7 @@ class EndpointChannelTest {
     await().until(this::isConnected);
 
     onNextChange =
-        () -> { // blocks gRPC's context until the test waits for it
+        () -> { // Blocks gRPC's synchronization context until the test thread waits in endpoints().
           isBusy.countDown();
           await().until(() -> giving.getState() == Thread.State.TIMED_WAITING);
         };

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests a process whose heap is full to the last byte while it tries to connect. */
+/** Tests a process whose heap is completely full while it tries to connect. */
 @Slow
 @Timeout(120)
 @FullRun.Heavy
@@ -49,7 +49,7 @@ class FullHeapTest {
     server.on(
         KVGrpc.getRangeMethod(), (request, call) -> call.reply(RangeResponse.getDefaultInstance()));
     List<String> arguments = new ArrayList<>(List.of("-Xmx24m", "-XX:+UseSerialGC"));
-    // localhost instead of an address, because its lookup runs on another thread
+    // Use a host name instead of an IP address, because a host lookup involves another thread.
     arguments.addAll(
         JavaProgram.arguments(Starved.class, List.of("http://localhost:" + server.port())));
     Path log = folder.resolve("log");
@@ -78,7 +78,10 @@ class FullHeapTest {
     }
   }
 
-  /** Keeps its heap full for a while, and then waits for the end of its input, and to connect. */
+  /**
+   * The child process. It keeps its heap full for a while, then frees the memory, waits until its
+   * standard input is closed, and waits for the client to reconnect.
+   */
   static final class Starved {
     private static final long FULL_NANOS = Duration.ofSeconds(2).toNanos();
     private static @Nullable Object ballast;
@@ -90,7 +93,8 @@ class FullHeapTest {
       try (Connection connection = Connection.builder().endpoints(arguments[0]).build()) {
         get(connection);
         System.out.println("connected");
-        // The outage begins first: the JVM never initializes a class again after that has failed.
+        // Let the outage begin before the heap is full, so that the classes it needs are
+        // initialized. The JVM never retries a class initialization that has failed.
         Thread.sleep(2_000);
 
         long start = System.nanoTime();

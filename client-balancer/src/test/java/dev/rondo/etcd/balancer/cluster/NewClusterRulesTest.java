@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The table of when a new cluster ID is accepted. A letter is an endpoint, and the digit after it
- * is the member that the endpoint has reached.
+ * Specifies as a table when a new cluster ID is accepted. In the table, a letter stands for an
+ * endpoint, and the digit after it is the ID of the member that the endpoint has reached.
  */
 class NewClusterRulesTest {
   @ParameterizedTest(name = "{0}")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests SRV records that come to name only the members of another cluster. */
+/** Tests SRV records that change so that they list only the members of another cluster. */
 @Slow
 @Timeout(60)
 class SrvClusterIdTest {

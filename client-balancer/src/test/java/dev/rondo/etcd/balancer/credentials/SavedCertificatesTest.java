@@ -36,12 +36,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connects with certificates and passwords as tools and people save them. */
+/** Tests certificates and passwords in the various formats in which tools and people save them. */
 @Timeout(60)
 class SavedCertificatesTest {
   @TempDir private static Path folder;
   @AutoClose private static final Certificates OTHERS = Certificates.create();
-  @AutoClose private static ScriptedServer server; // requires a chain that leads to root.pem
+  // Requires a client certificate whose chain leads to root.pem.
+  @AutoClose private static ScriptedServer server;
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
 

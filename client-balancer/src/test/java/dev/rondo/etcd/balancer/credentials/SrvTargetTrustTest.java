@@ -48,7 +48,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that, with TLS, an SRV response does not decide which server gets the credentials. */
+/**
+ * Tests that, with TLS, a forged SRV response cannot make the client send its credentials to
+ * another server.
+ */
 @Timeout(90)
 @Slow
 class SrvTargetTrustTest {
@@ -122,7 +125,7 @@ class SrvTargetTrustTest {
     };
   }
 
-  @SuppressWarnings("try") // a context keeps the trust store from the time of its creation
+  @SuppressWarnings("try") // an SSL context keeps the trust store that it was created with
   private Tls trustingPrivateCa(Trust trust) throws Exception {
     if (trust == Trust.BUILDER) {
       return Tls.builder().trust(privateCa.ca()).build();
@@ -305,13 +308,15 @@ class SrvTargetTrustTest {
     Path identity = directory.resolve("identity.pem");
     write(identity, privateCa.client("first"));
     Tls tls = Tls.builder().identity(identity, identity).build();
-    write(identity, privateCa.client("second")); // a new connection reloads the files at once
+    // A new Connection reloads the changed file immediately.
+    write(identity, privateCa.client("second"));
 
     try (Connection connection = builder().tls(tls).build()) {
       await()
           .until(() -> connection.clientCertificate().orElseThrow().subject().contains("second"));
       long attempts = server.proxy().accepted();
-      await().until(() -> server.proxy().accepted() >= attempts + 2); // one attempt has ended
+      // Once two more connection attempts have started, one that began after the reload has ended.
+      await().until(() -> server.proxy().accepted() >= attempts + 2);
 
       assertRejects(connection, server);
     }

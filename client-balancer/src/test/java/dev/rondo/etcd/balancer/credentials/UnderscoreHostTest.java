@@ -29,7 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests TLS with host names as Docker Compose makes them. */
+/**
+ * Tests TLS with host names that contain underscores, such as those that Docker Compose creates.
+ */
 @Timeout(60)
 class UnderscoreHostTest {
   private static final String HOST = "shop_etcd_1";
@@ -50,7 +52,7 @@ class UnderscoreHostTest {
             new DnsRecords().host(HOST, "127.0.0.1").host("etcd_1.shop.test", "127.0.0.1"));
   }
 
-  /** Runs openssl, because Netty makes no certificates for names with an underscore. */
+  /** Runs openssl, because Netty cannot create certificates for names with an underscore. */
   private static Path openSsl(String name, String command) {
     return new OpenSsl(folder).file(name, command.split(" "));
   }
@@ -96,7 +98,8 @@ class UnderscoreHostTest {
             "Use a host name that is listed in the certificate"),
         arguments("etcd_1.shop.test", dns("*.shop.test"), trusting(), "has [*.shop.test]"),
         arguments(
-            HOST, issue("subjectKeyIdentifier=hash"), trusting(), "has []"), // only the common name
+            // the host is only in the CN
+            HOST, issue("subjectKeyIdentifier=hash"), trusting(), "has []"),
         arguments(HOST, issue("subjectAltName=IP:127.0.0.1"), trusting(), "has []"),
         arguments(HOST, OTHERS.expiredMember(0), Tls.builder().trust(OTHERS.ca()), "NotAfter"),
         arguments(HOST, dns(HOST), Tls.builder().trust(OTHERS.ca()), untrusted),

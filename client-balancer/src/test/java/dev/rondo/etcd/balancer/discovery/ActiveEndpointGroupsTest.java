@@ -31,7 +31,10 @@ class ActiveEndpointGroupsTest {
     groups.groups(changed, time.nanoTime());
   }
 
-  /** Reports the status of all active endpoints. Those without a known state are connecting. */
+  /**
+   * Sets the state of one endpoint, and reports the status of all active endpoints. Endpoints whose
+   * state was never set are reported as connecting.
+   */
   private void tell(Endpoint endpoint, EndpointStatus.State state) {
     states.put(endpoint, state);
     groups.updateStatuses(
@@ -69,7 +72,7 @@ class ActiveEndpointGroupsTest {
 
     tell(A, DISCONNECTED);
     assertThat(groups.endpoints()).containsExactly(A, B);
-    tell(A, CONNECTING); // the next attempt
+    tell(A, CONNECTING); // A starts its next connection attempt
     tell(B, DISCONNECTED);
 
     assertThat(groups.endpoints()).containsExactly(A, B, C);
@@ -144,7 +147,7 @@ class ActiveEndpointGroupsTest {
     tell(A, DISCONNECTED);
     tell(B, DISCONNECTED);
     tell(A, CONNECTED);
-    tell(A, CONNECTED); // the first report without the other endpoints
+    tell(A, CONNECTED); // the first report that no longer includes B and C
     states.remove(B);
 
     tell(A, DISCONNECTED);

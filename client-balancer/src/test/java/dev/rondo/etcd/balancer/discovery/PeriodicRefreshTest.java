@@ -10,12 +10,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a request is repeated. */
+/** Tests when {@link PeriodicRefresh} repeats its request. */
 class PeriodicRefreshTest {
   private static final Duration IN_TROUBLE = Duration.ofSeconds(5);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final List<Integer> asked = new ArrayList<>(); // in seconds
+  private final List<Integer> asked = new ArrayList<>(); // the time of each request, in seconds
   private final Queue<CompletableFuture<Duration>> answers = new ArrayDeque<>();
   private int second;
   private final PeriodicRefresh refresh = new PeriodicRefresh(IN_TROUBLE, this::ask, nanos());
@@ -35,7 +35,7 @@ class PeriodicRefreshTest {
     answers.remove().complete(next);
   }
 
-  /** Updates the refresh now and in each second up to this one. */
+  /** Updates the refresh now, and then once a second until the clock reaches second {@code end}. */
   private void until(int end, boolean isDisconnected) {
     refresh.update(isDisconnected, nanos());
     while (second < end) {

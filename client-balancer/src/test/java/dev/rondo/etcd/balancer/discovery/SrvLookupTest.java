@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests which endpoints SRV records name, and for how long. */
+/** Tests how SRV records are converted to groups of endpoints, and how long the result is valid. */
 class SrvLookupTest {
   @AutoClose private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
 

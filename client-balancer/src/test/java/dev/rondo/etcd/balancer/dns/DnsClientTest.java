@@ -57,7 +57,7 @@ class DnsClientTest {
     assertThat(log.text()).isEmpty();
   }
 
-  /** A new port takes a new resolver, which costs ten times as much as a query. */
+  /** Changing the source port requires a new resolver, which costs ten times as much as a query. */
   @Test
   void queriesShareAPortForTenSeconds() throws IOException {
     try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());

@@ -18,42 +18,43 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the evidence about a member with some traits. What it answers, it answers within a tick.
+ * A fake member for {@link JudgeTest}, which produces the {@link MemberEvidence} that matches its
+ * traits. If it answers a probe at all, it does so within one tick.
  */
 final class ImaginedMember {
-  /** How a member, or the way to it, differs from a healthy one. */
+  /** How a member, or the client's connection to it, differs from the healthy case. */
   enum Trait {
     HEALTHY,
     FROZEN,
-    /** It is frozen for the first two seconds. */
+    /** The member is frozen for the first two seconds. */
     PAUSED,
-    /** It answers only health checks. */
+    /** The member answers only gRPC health checks. */
     HUNG_DISK,
-    /** It answers those with "not serving". */
+    /** The member answers only gRPC health checks, and reports {@code NOT_SERVING}. */
     NOT_SERVING,
-    /** It answers all but quorum probes. */
+    /** The member answers everything except quorum probes. */
     LAGGING,
-    /** It refuses those. */
+    /** The member rejects quorum probes because it has no leader. */
     LEADERLESS,
     LEARNER,
-    /** Its round trip is 300 ms. */
+    /** The round-trip time to the member is 300 ms. */
     DISTANT,
-    /** Its latest probe took 300 ms. */
+    /** The member's latest status probe took 300 ms. */
     BUSY,
-    /** It has just taken a second for a login. */
+    /** The member has just spent a second on a login, hashing the password. */
     HASHING,
-    /** A large response is arriving. */
+    /** The client is receiving a large response from the member. */
     SENDING,
-    /** Uploads need a second. */
+    /** Large requests are being uploaded to the member, and may take a second to arrive. */
     UPLOAD,
-    /** They begin after the first probe. */
+    /** Like {@link #UPLOAD}, but the uploads begin only after the first probe. */
     LATER_UPLOAD,
-    /** Its event loop stalls for a second after the first probe. */
+    /** The connection's event loop stalls for a second after the first probe. */
     SLOW_LOOP,
     BLOCKED_LOOP,
-    /** Its request leaves after the first probe. */
+    /** The request stops waiting at the member after the first probe. */
     DESERTED,
-    /** Its request is an hour old, and only the clock has run since. */
+    /** The request was sent an hour ago, but the client's process has not run since then. */
     STARVED_CLIENT
   }
 
@@ -62,7 +63,7 @@ final class ImaginedMember {
 
   private final MemberKey key;
   private final List<Trait> traits;
-  private final @Nullable Purpose waiting; // since the time 0
+  private final @Nullable Purpose waiting; // the kind of request that has been waiting since time 0
 
   Ruling ruling = Ruling.first(LivenessSettings.DEFAULT);
   private LatestProbe probe = new LatestProbe(2 * LONG_AGO, false, 2 * LONG_AGO, false);
@@ -80,7 +81,9 @@ final class ImaginedMember {
     return is(Trait.HASHING) ? Math.max(0, SECOND - now) : 0;
   }
 
-  /** Sends the probes of the last ruling, and returns the evidence a tick later. */
+  /**
+   * Simulates the probes that the last ruling requested, and returns the evidence one tick later.
+   */
   MemberEvidence evidenceAt(long now) {
     boolean responds =
         !is(Trait.FROZEN)

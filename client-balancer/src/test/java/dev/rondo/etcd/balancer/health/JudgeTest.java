@@ -17,8 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests what the judge finds for a member at which one request waits, beside one other member or
- * none. Times are in milliseconds since the request.
+ * Tests the verdicts and actions that {@link Judge} computes for a member at which one request is
+ * waiting. Each table row describes that member and, optionally, one other member. Times are in
+ * milliseconds since the request was sent.
  */
 class JudgeTest {
   @ParameterizedTest
@@ -163,7 +164,10 @@ class JudgeTest {
         finding);
   }
 
-  /** Returns a finding about the first member for each tick of 15 s. */
+  /**
+   * Runs the judge for 15 s, and returns the value of {@code finding} for the first member at each
+   * tick.
+   */
   private static <T> List<T> run(
       List<ImaginedMember> members, Function<ImaginedMember, T> finding) {
     List<T> findings = new ArrayList<>(List.of(finding.apply(members.get(0))));

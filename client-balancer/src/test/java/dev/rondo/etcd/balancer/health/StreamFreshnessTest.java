@@ -7,9 +7,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The cluster of these tests makes one revision in each millisecond. */
+/**
+ * In these tests, the cluster's revision increases by one every millisecond, so a revision equals
+ * the time of its change.
+ */
 class StreamFreshnessTest {
-  private static final long QUIET_WATCH = 1; // its next revision
+  private static final long QUIET_WATCH = 1; // the next revision of a watch that gets no events
 
   private final StreamFreshness freshness = new StreamFreshness();
 
@@ -82,7 +85,10 @@ class StreamFreshnessTest {
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(3_700));
   }
 
-  /** Ticks on a busy line, through which no later confirmation comes. */
+  /**
+   * Runs ticks while the link is saturated, so that no confirmation later than {@code confirmedAt}
+   * arrives.
+   */
   private void burst(long confirmedAt, long from, long until) {
     for (long now = from; now <= until; now += 50) {
       freshness.networkIsBusy(OptionalLong.of(at(confirmedAt)), at(now));

@@ -18,7 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** Whoever ends the future, nothing is left running or held, and observers see one end. */
+/**
+ * Tests races between the ways to complete an {@link OperationFuture}. Whichever thread wins, no
+ * step is left running, an undelivered result is released, and observers are notified of the end
+ * exactly once.
+ */
 @FullRun.ModelChecking
 public class OperationFutureRacesTest {
   private final EtcdException closed =

@@ -7,7 +7,10 @@ import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests each rule by which probes and reads make a member slow, or quick again. */
+/**
+ * Tests each rule by which the latency of probes and reads marks a member as slow, or clears that
+ * mark.
+ */
 class LatencyComparisonTest {
   private static final long ROUND = ofMillis(25).toNanos();
   private static final int REFUSED = -1;
@@ -20,7 +23,10 @@ class LatencyComparisonTest {
   private Runnable inEachRound = () -> {};
   private long now;
 
-  /** Returns the milliseconds that the probes of a member take. The last one is repeated. */
+  /**
+   * Returns the durations of a member's successive probes, in milliseconds. The last duration also
+   * applies to all further probes.
+   */
   private static int[] takes(int... millis) {
     return millis;
   }

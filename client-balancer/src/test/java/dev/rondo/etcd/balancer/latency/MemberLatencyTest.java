@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a read counts as late. */
+/** Tests when a read counts as overdue. */
 class MemberLatencyTest {
   private final MemberLatency member = new MemberLatency();
 

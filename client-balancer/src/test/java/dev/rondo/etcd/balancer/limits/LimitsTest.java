@@ -140,7 +140,8 @@ class LimitsTest {
   }
 
   /**
-   * Returns the first or the second time in the Javadoc of a limit. One that is fixed has only one.
+   * Returns a time from the Javadoc of a limit: the usual time if {@code number} is 1, and the
+   * longest time if it is 2. A fixed limit states only one time, which serves as both.
    */
   private long stated(String name, int number) {
     MatchResult found = Objects.requireNonNull(stated.get(name), name);

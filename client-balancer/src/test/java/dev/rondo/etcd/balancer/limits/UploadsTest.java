@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how long large requests may take to arrive. */
+/**
+ * Tests the upload allowance, which is the time that large requests may take to reach the member.
+ */
 class UploadsTest {
   private static final int MEGABYTE = 1_000_000;
 

@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** Calls share one login, none waits forever, and no token outlives the close. */
+/**
+ * Tests races in {@link Login}: concurrent calls share one login, no call waits forever, and no
+ * token is kept after the close.
+ */
 @FullRun.ModelChecking
 public class LoginRacesTest {
   private final EtcdException wrongPassword =
@@ -94,7 +97,7 @@ public class LoginRacesTest {
     }
   }
 
-  /** Answers the first login at once, with the token that will be refused. */
+  /** Answers the first login immediately, with the token that the tests then report as rejected. */
   private final class ExpiringAuthenticator implements Login.Authenticator {
     @Override
     public CompletableFuture<Token> authenticate(Duration timeout) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests logins with fake time, and with responses from the test. */
+/** Tests {@link Login} on fake time. Each test supplies the responses to the login requests. */
 class LoginTest {
 
   private final FakeTime time = new FakeTime();
@@ -35,7 +35,7 @@ class LoginTest {
         code, WriteOutcome.NOT_APPLIED, new EtcdException.Call("login", null, 1), "no", null);
   }
 
-  /** Returns the text of the token in the headers of a call. */
+  /** Returns the token's text as it appears in a call's headers. */
   private static String shown(Token token) {
     Metadata headers = new Metadata();
     token.addTo(headers);
@@ -255,7 +255,7 @@ class LoginTest {
     assertThat(Thread.interrupted()).as("the thread after the read").isFalse();
   }
 
-  /** Keeps login requests until the test responds. */
+  /** Leaves each login request pending until the test responds to it. */
   private final class FakeAuthenticator implements Login.Authenticator {
     private final List<CompletableFuture<Token>> asked = new ArrayList<>();
     private final List<Duration> timeouts = new ArrayList<>();

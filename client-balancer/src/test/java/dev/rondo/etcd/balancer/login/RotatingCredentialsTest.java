@@ -40,7 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests credentials from files and suppliers, and all that may be wrong with them. */
+/**
+ * Tests credentials that come from files and suppliers, including the ways in which they can be
+ * wrong or unavailable.
+ */
 @Timeout(30)
 class RotatingCredentialsTest {
   private static final Rpc<RangeRequest, RangeResponse> GET = Rpcs.Kv.GET;
@@ -111,7 +114,8 @@ class RotatingCredentialsTest {
   @ParameterizedTest
   @ValueSource(strings = {"token-1\n", "\uFEFF token-1 \r\n"})
   void whiteSpaceAroundATokenIsIgnored(String saved) throws IOException {
-    Blocking.await(get(connect(Connection.builder().user(USER, PASSWORD)))); // issues token-1
+    // This login makes the server issue token-1.
+    Blocking.await(get(connect(Connection.builder().user(USER, PASSWORD))));
     Path file = Files.writeString(folder.resolve("token"), saved);
 
     Blocking.await(get(connect(Connection.builder().token(saved))));

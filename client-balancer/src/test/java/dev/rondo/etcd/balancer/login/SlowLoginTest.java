@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests when a login leaves a member that does not respond to it. */
+/** Tests when a login fails over from a member that does not respond to it. */
 @Timeout(60)
 @Slow
 class SlowLoginTest {
@@ -27,7 +27,10 @@ class SlowLoginTest {
 
   @AutoClose private Connection connection;
 
-  /** Starts a read, and returns once a member holds its login. */
+  /**
+   * Starts a read, and returns once a member has received the read's login. That login is left
+   * unanswered, but later logins succeed.
+   */
   private CompletableFuture<?> read(List<String> endpoints) {
     connection =
         Connection.builder()

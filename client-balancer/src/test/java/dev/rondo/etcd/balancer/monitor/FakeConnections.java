@@ -14,7 +14,10 @@ import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
 
-/** Makes connections without a socket, on fake time. Random pauses have their mean length. */
+/**
+ * Creates connections that have no socket and run on fake time. Randomized delays always have their
+ * mean length.
+ */
 public final class FakeConnections {
   public final FakeTime time = new FakeTime();
   final ContextTimers timers =
@@ -25,7 +28,9 @@ public final class FakeConnections {
               }),
           new ExecutorScheduler(time, time::nanoTime, () -> Long.MIN_VALUE));
 
-  /** Returns a context whose clock ticks for ever once an attempt has started it. */
+  /**
+   * Returns a {@link ClusterHealth} whose tick clock never stops once an attempt has started it.
+   */
   public ClusterHealth newContext(Runnable onTick) {
     return new ClusterHealth(
         LivenessSettings.DEFAULT,

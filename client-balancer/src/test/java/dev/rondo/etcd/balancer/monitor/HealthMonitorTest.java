@@ -41,7 +41,7 @@ class HealthMonitorTest {
           Duration.ofNanos(Limits.IDLE),
           new MonitoredBalancer(() -> PickTargets.NONE, () -> 0, () -> {}, event -> {}));
 
-  /** Records whom the probes are for, and answers none. */
+  /** A channel that records which connection each probe is for, and never responds. */
   private final class SilentChannel extends Channel {
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when a write without a response counts as lost. Times are those of the tick clock. */
+/** Tests when a write without a response counts as lost. Times are measured with the tick clock. */
 class LostWriteTimesTest {
   private static final long NEVER = 10_000;
 

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when members are compared. Each probe is answered after the delay of its member. */
+/**
+ * Tests when the client compares the latency of its members. Each member answers probes after the
+ * delay that the test has set for it.
+ */
 class SlowMemberDetectorTest {
   private final FakeConnections fakes = new FakeConnections();
   private final FakeTime time = fakes.time;

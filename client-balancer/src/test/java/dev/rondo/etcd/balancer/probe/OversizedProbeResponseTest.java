@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests a broken server that sends huge responses to the requests that the client makes itself. */
+/**
+ * Tests a broken server that sends huge responses to the client's own requests, such as probes and
+ * member list requests.
+ */
 @Slow
 @Timeout(120)
 class OversizedProbeResponseTest {
@@ -118,7 +121,10 @@ class OversizedProbeResponseTest {
     }
   }
 
-  /** Prints why the member list was rejected, and how long that took once it was connected. */
+  /**
+   * The child process. It prints why the client rejected the member list, and how long after
+   * connecting that happened.
+   */
   static final class FollowingClient {
     private FollowingClient() {}
 

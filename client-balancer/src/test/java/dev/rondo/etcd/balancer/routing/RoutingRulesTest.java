@@ -12,7 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The table of verdicts and actions, as {@code ARCHITECTURE.md} has it. */
+/**
+ * Checks what each verdict means for traffic, as listed in the table in {@code ARCHITECTURE.md}.
+ */
 class RoutingRulesTest {
   @ParameterizedTest
   @CsvSource(

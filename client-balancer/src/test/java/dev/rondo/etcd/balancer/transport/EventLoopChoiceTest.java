@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Timeout;
 class EventLoopChoiceTest {
   @AutoClose private final ScriptedServer one = server();
   @AutoClose private final ScriptedServer other = server();
-  private final Set<String> threads = ConcurrentHashMap.newKeySet(); // that received a response
+  // The names of the threads that have received a response.
+  private final Set<String> threads = ConcurrentHashMap.newKeySet();
 
   @Test
   void allMembersShareOneEventLoop() {
@@ -41,9 +42,12 @@ class EventLoopChoiceTest {
     assertThat(threads).singleElement().asString().startsWith("rondo-io");
   }
 
-  /** This would fail if Rondo brought Netty's epoll transport, whose sockets need other loops. */
+  /**
+   * This test would fail if Netty's epoll transport were one of Rondo's dependencies, because epoll
+   * sockets do not work with NIO event loops.
+   */
   @Test
-  @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
+  @SuppressWarnings("deprecation") // the successor of NioEventLoopGroup needs Netty 4.2
   void theApplicationMayGiveItsOwnLoopsWithoutAChannelType() {
     var group = new NioEventLoopGroup(2, new DefaultThreadFactory("own"));
     try {
@@ -78,7 +82,10 @@ class EventLoopChoiceTest {
     }
   }
 
-  /** Uses a tracer, which gRPC always calls on the event loop. */
+  /**
+   * Records the threads that receive responses. It uses a stream tracer, because gRPC always calls
+   * tracers on the event loop.
+   */
   private final class ThreadRecorder extends ClientStreamTracer.Factory
       implements ClientInterceptor {
     @Override

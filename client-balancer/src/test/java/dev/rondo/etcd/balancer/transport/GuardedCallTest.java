@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a call ends for its listener, whenever it is cancelled. */
+/** Tests that a call's listener is notified of the end, no matter when the call is cancelled. */
 class GuardedCallTest {
   private final ManagedChannel channel =
       NettyChannelBuilder.forAddress("127.0.0.1", 1).usePlaintext().build();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests which reads of a socket count as parts of a member's response. */
+/** Tests which data on a socket counts as part of a response that is arriving from the member. */
 class InboundTrafficTest {
   private static final int PACKET = 1_448;
 
@@ -46,7 +46,10 @@ class InboundTrafficTest {
     assertThat(traffic.isReceivingFor(0)).isFalse();
   }
 
-  /** Or the events of a busy watch would excuse a member that lags. */
+  /**
+   * If they did, the events of a busy watch would look like one large response, and a lagging
+   * member would get extra time.
+   */
   @Test
   void manyMessagesDoNotAddUpToALargeOne() {
     readForASecond(PACKET);

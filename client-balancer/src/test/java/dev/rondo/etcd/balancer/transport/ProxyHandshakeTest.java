@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plays the proxy on a socket, to see the exact request and to send unusual responses. */
+/**
+ * The test acts as the HTTP proxy on a plain socket, so that it can check the exact request and
+ * send unusual responses.
+ */
 @Timeout(60)
 class ProxyHandshakeTest {
   @AutoClose

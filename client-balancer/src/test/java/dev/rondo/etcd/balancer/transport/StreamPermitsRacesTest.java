@@ -10,14 +10,17 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.junit.jupiter.api.Test;
 
-/** Lincheck draws the operations, and compares their results with those of a single thread. */
+/**
+ * Lincheck runs random operations concurrently, and checks that a single thread could have produced
+ * the same results.
+ */
 @FullRun.ModelChecking
 @Param(name = "attempt", gen = IntGen.class, conf = "0:2")
 public class StreamPermitsRacesTest {
   private static final List<CallAttempt> ATTEMPTS =
       Stream.of(Kind.READ, Kind.WRITE, Kind.STREAM).map(StreamPermitsTest::attempt).toList();
 
-  private final StreamPermits permits = new StreamPermits(4); // of which attempts may use one
+  private final StreamPermits permits = new StreamPermits(4); // 3 for probes, 1 for attempts
 
   @Test
   void acquiringAndReleasingAreAtomic() {

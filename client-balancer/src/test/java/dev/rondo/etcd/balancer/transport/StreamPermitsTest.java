@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StreamPermitsTest {
-  private final StreamPermits permits = new StreamPermits(5); // of which calls may use two
+  private final StreamPermits permits = new StreamPermits(5); // 3 for probes, 2 for calls
 
   static CallAttempt attempt(Kind kind) {
     return new CallAttempt(

@@ -56,7 +56,7 @@ class AuthClientTest {
     calls.reply(method, answer);
   }
 
-  /** What was sent, as the change that it was. */
+  /** Asserts that the last call was a write that requires a leader, and returns its request. */
   private <Q extends Message> Q change(Class<Q> type) {
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.WRITE);
     assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isTrue();

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SuppressWarnings("FutureReturnValueIgnored") // some tests look at the stream and the file alone
+@SuppressWarnings("FutureReturnValueIgnored") // some tests check only the stream and the file
 class SnapshotDownloadTest {
   private static final Endpoint ENDPOINT = Endpoint.parse("http://10.0.0.1:2379");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -303,7 +303,7 @@ class SnapshotDownloadTest {
     var snapshot = maintenance.async().snapshot(ENDPOINT, file);
     stream().deliver(piece(DATA, 0, 4096));
 
-    Thread.currentThread().interrupt(); // makes the file refuse the next piece
+    Thread.currentThread().interrupt(); // makes writing the next chunk to the file fail
     stream().deliver(piece(DATA, 4096, 4096));
 
     assertThat(Thread.interrupted()).isTrue();
@@ -346,7 +346,7 @@ class SnapshotDownloadTest {
 
     assertNothingElseIsLeft();
     assertThat(stream().isCancelled()).isTrue();
-    stream().deliver(piece(DATA, 0, 4096)); // was on its way
+    stream().deliver(piece(DATA, 0, 4096)); // a chunk that was already in flight
     calls.time().runDue();
     assertThat(catchThrowable(snapshot::join)).isInstanceOf(CancellationException.class);
     assertNothingElseIsLeft();
@@ -445,7 +445,7 @@ class SnapshotDownloadTest {
         .build();
   }
 
-  /** What a server sends in the whole. */
+  /** Returns everything that a server sends: the data, followed by its SHA-256 digest. */
   private static byte[] whole() {
     return Bytes.of(DATA).append(Bytes.of(sha256(DATA))).toByteArray();
   }

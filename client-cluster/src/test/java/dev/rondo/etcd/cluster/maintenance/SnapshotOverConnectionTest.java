@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots over a real connection, of a server that stops in the middle. */
+/**
+ * Tests snapshot downloads over a real connection, from a server that stops sending after the first
+ * chunk.
+ */
 @Timeout(30)
 class SnapshotOverConnectionTest {
   @TempDir Path folder;
@@ -130,7 +133,7 @@ class SnapshotOverConnectionTest {
     assertThat(folder).isEmptyDirectory();
   }
 
-  /** A snapshot whose first piece is written. */
+  /** Starts a snapshot download, and returns its future once the first chunk has been written. */
   private CompletableFuture<Snapshot> begun() {
     var written = new CompletableFuture<Long>();
     var snapshot =

@@ -46,18 +46,21 @@ class SnapshotRevisionPropertyTest extends ParserContract {
     }
   }
 
-  /** Returns a bbolt database with tiny pages, so that most damage hits a byte that is read. */
+  /**
+   * Returns a bbolt database with tiny pages, so that most random corruptions hit a byte that the
+   * parser reads.
+   */
   private static byte[] backup(long changed, long compacted) {
     ByteBuffer file = ByteBuffer.allocate(5 * PAGE_SIZE).order(ByteOrder.LITTLE_ENDIAN);
     file.position(16).putInt(0xed0cdaed).putInt(2).putInt(PAGE_SIZE).putInt(0).putLong(1);
-    // The root has two buckets, on pages 2 and 4. An element of a leaf has flags, the offset of its
-    // key, and the sizes of key and value.
+    // The root page lists two buckets, on pages 2 and 4. A leaf element consists of flags, the key
+    // offset, the key size and the value size.
     page(file, 1, /* isLeaf= */ true, 2);
     file.putInt(1).putInt(32).putInt(3).putInt(16);
     file.putInt(1).putInt(35).putInt(4).putInt(16);
     file.put("key".getBytes(UTF_8)).putLong(2).putLong(0);
     file.put("meta".getBytes(UTF_8)).putLong(4).putLong(0);
-    // An element of a branch has the offset and the size of its key, and a page.
+    // A branch element consists of the key offset, the key size and the number of the child page.
     page(file, 2, /* isLeaf= */ false, 1);
     file.putInt(16).putInt(8).putLong(3).putLong(Long.reverseBytes(changed));
     page(file, 3, /* isLeaf= */ true, 1);

@@ -8,7 +8,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Tests the delays between connection attempts, of at most half a second. */
+/** Tests the backoff between connection attempts, which is capped at half a second. */
 class BackoffTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 

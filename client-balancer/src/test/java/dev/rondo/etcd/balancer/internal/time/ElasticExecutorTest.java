@@ -82,14 +82,17 @@ class ElasticExecutorTest {
           time.advance(Duration.ofMillis(10));
           return blocked.getCount() == 0;
         });
-    runAll(executor, 1); // once a worker has found no more tasks, the others are known to block
+    // When a worker finds the queue empty, the executor assumes that all other workers are blocked,
+    // and raises its limit accordingly.
+    runAll(executor, 1);
 
     CyclicBarrier free = new CyclicBarrier(FREE_WORKERS + 1);
     for (int i = 0; i < FREE_WORKERS; i++) {
       executor.execute(() -> await(free));
     }
 
-    free.await(PATIENCE.toSeconds(), TimeUnit.SECONDS); // without any time having passed
+    // All these tasks run although the fake time does not advance, so no timer adds workers.
+    free.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     end.countDown();
   }
 
@@ -107,7 +110,7 @@ class ElasticExecutorTest {
     }
 
     runAll(executor, 100);
-    Polling.await( // another worker may still be reporting the last one
+    Polling.await( // another worker may still be reporting the last exception
         "all are reported", Duration.ofSeconds(10), () -> reported.size() >= 2 * FREE_WORKERS);
     assertThat(reported).hasSize(2 * FREE_WORKERS);
   }
