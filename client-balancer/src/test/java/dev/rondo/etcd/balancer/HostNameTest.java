@@ -79,6 +79,29 @@ class HostNameTest {
   }
 
   @Test
+  void followsAHostThatMovesWhileAnAttemptWithALongConnectTimeoutHangs() {
+    try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"));
+        ScriptedServer server = answering();
+        TcpProxy old = TcpProxy.to("127.0.0.1", server.port());
+        TcpProxy moved = old.onOtherAddress("127.0.0.2", "127.0.0.1", server.port())) {
+      old.blackhole();
+      try (Connection connection =
+          Connection.builder()
+              .endpoints("http://" + HOST + ":" + old.port())
+              .dnsServers(dns.address())
+              .connectTimeout(Duration.ofHours(1))
+              .build()) {
+        await().until(() -> old.accepted() > 0);
+
+        dns.records(new DnsRecords().host(HOST, "127.0.0.2"));
+        connection.awaitReady(PATIENCE);
+
+        assertThat(moved.accepted()).isPositive();
+      }
+    }
+  }
+
+  @Test
   void aHostWithSeveralAddressesIsOneEndpointAndAllAddressesAreTried() {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.3", "127.0.0.2"));
         ScriptedServer server = answering();

@@ -1,7 +1,5 @@
 package dev.rondo.etcd.balancer.connector;
 
-import static dev.rondo.etcd.balancer.connector.ConnectionSettings.DEFAULT_CONNECT_TIMEOUT;
-
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -30,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * that address may be opened in the same staggered way. The address may belong to a load balancer
  * that has routed the first connection to a frozen member.
  *
- * <p>If the application has raised the connect timeout, the attempt also opens a <em>spare</em>
- * connection every 3 s, which replaces the previous spare. The first connections may be stuck
- * permanently, for example in a proxy, and must not delay the recovery for the whole timeout.
+ * <p>If the application has raised the connect timeout, {@link SpareAttempts} run beside this
+ * attempt. The first result counts, whether it is a connection or a failure.
  *
  * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
  * or the failure. Runs in gRPC's synchronization context, except for the host lookup.
@@ -65,9 +62,6 @@ final class ConnectAttempt {
 
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");
-
-  private static final Status SPARE_REPLACED =
-      Status.UNAVAILABLE.withDescription("a newer connection attempt has replaced this one");
 
   private static final ConnectFailure LOOKUP_LOST =
       ConnectFailure.of(
@@ -105,9 +99,7 @@ final class ConnectAttempt {
   private @Nullable Timer next; // checks the lookup, or tries the next address
   private @Nullable ConnectFailure failure; // the most informative failure so far
   private int repeats; // how many extra connections may be opened if the only address hangs
-  private @Nullable AddressAttempt spare; // in flight, but not in tried
-  private @Nullable Timer nextSpare;
-  private int spares; // how many have been started
+  private @Nullable SpareAttempts spares;
   private boolean isOver;
   private volatile boolean isLookingUp;
 
@@ -126,7 +118,17 @@ final class ConnectAttempt {
     this.peer = proxy == null ? pool.endpoint() : proxy.address();
   }
 
+  /** Makes this attempt start {@link SpareAttempts}. Must be called before {@link #start}. */
+  void useSpares() {
+    spares =
+        new SpareAttempts(
+            context.timers(), () -> new ConnectAttempt(pool, goal, new SpareOwner(), 1));
+  }
+
   void start() {
+    if (spares != null) {
+      spares.start();
+    }
     if (HostLookup.mayBlock(peer)) {
       checkLookupLater();
       context.channel().blockingExecutor().execute(this::lookUp);
@@ -182,32 +184,9 @@ final class ConnectAttempt {
     repeats = untried.size() == 1 ? repeats : 0;
     if (untried.isEmpty()) {
       fail(NOTHING_TO_TRY);
-      return;
+    } else {
+      tryNext();
     }
-    Duration timeout = context.channel().settings().connectTimeout();
-    if (timeout.compareTo(DEFAULT_CONNECT_TIMEOUT) > 0) {
-      nextSpare = context.timers().schedule(this::replaceSpare, DEFAULT_CONNECT_TIMEOUT);
-    }
-    tryNext();
-  }
-
-  /** Starts a new spare connection. The spares take turns among the addresses that still hang. */
-  private void replaceSpare() {
-    if (spare != null) {
-      spare.cancel(SPARE_REPLACED);
-    }
-    nextSpare = context.timers().schedule(this::replaceSpare, DEFAULT_CONNECT_TIMEOUT);
-    SocketAddress address = tried.get(spares++ % tried.size()).address();
-    spare = new AddressAttempt(pool, address, goal == ConnectGoal.SOLE_CONNECTION, this);
-    spare.start();
-  }
-
-  /** Forgets an attempt at one address that has ended. */
-  private void remove(AddressAttempt attempt) {
-    if (attempt.equals(spare)) {
-      spare = null;
-    }
-    tried.remove(attempt);
   }
 
   private void tryNext() {
@@ -237,7 +216,7 @@ final class ConnectAttempt {
 
   /** Replaces a cancelled attempt with a new attempt at the same address. */
   void restart(AddressAttempt attempt) {
-    remove(attempt);
+    tried.remove(attempt);
     untried.add(attempt.address());
     tryNext();
   }
@@ -247,7 +226,7 @@ final class ConnectAttempt {
    * and hands the connection to the owner.
    */
   void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
-    remove(attempt);
+    tried.remove(attempt);
     cancel(NOT_NEEDED);
     if (goal == ConnectGoal.SOLE_CONNECTION) {
       pool.addresses().tried(attempt.address());
@@ -260,7 +239,7 @@ final class ConnectAttempt {
    * informative failure once all addresses have failed.
    */
   void failed(AddressAttempt attempt, ConnectFailure why) {
-    remove(attempt);
+    tried.remove(attempt);
     if (failure == null || why.weight() >= failure.weight()) {
       failure = why;
     }
@@ -286,10 +265,25 @@ final class ConnectAttempt {
   void cancel(Status why) {
     isOver = true;
     Timer.stop(next);
-    Timer.stop(nextSpare);
     tried.forEach(attempt -> attempt.cancel(why));
-    if (spare != null) {
-      spare.cancel(why);
+    tried.clear();
+    if (spares != null) {
+      spares.cancel(why);
+    }
+  }
+
+  /** Ends this attempt with the result of a spare attempt. */
+  private final class SpareOwner implements Owner {
+    @Override
+    public void connected(MonitoredConnection made, @Nullable MemberReport report) {
+      cancel(NOT_NEEDED);
+      owner.connected(made, report);
+    }
+
+    @Override
+    public void failed(ConnectFailure why) {
+      cancel(why.status());
+      owner.failed(why);
     }
   }
 }

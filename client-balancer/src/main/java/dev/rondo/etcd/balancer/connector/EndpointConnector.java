@@ -198,7 +198,13 @@ public final class EndpointConnector
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
     int limit = context.channel().settings().maxConnectionsPerEndpoint();
     boolean mayRepeat = context.search().mayHideMembers() && !hasHung;
-    return new ConnectAttempt(pool, ConnectGoal.SOLE_CONNECTION, this, mayRepeat ? limit : 1);
+    var attempt =
+        new ConnectAttempt(pool, ConnectGoal.SOLE_CONNECTION, this, mayRepeat ? limit : 1);
+    Duration timeout = context.channel().settings().connectTimeout();
+    if (timeout.compareTo(ConnectionSettings.DEFAULT_CONNECT_TIMEOUT) > 0) {
+      attempt.useSpares();
+    }
+    return attempt;
   }
 
   private void stopTrying(Status why) {
