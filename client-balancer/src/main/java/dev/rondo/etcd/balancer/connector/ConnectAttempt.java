@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * that has routed the first connection to a frozen member.
  *
  * <p>If the application has raised the connect timeout, {@link SpareAttempts} run beside this
- * attempt. The first result counts, whether it is a connection or a failure.
+ * attempt. The first connection is used, but only this attempt's own failure is reported.
  *
  * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
  * or the failure. Runs in gRPC's synchronization context, except for the host lookup.
@@ -272,7 +272,7 @@ final class ConnectAttempt {
     }
   }
 
-  /** Ends this attempt with the result of a spare attempt. */
+  /** Ends this attempt if a spare attempt connects first. */
   private final class SpareOwner implements Owner {
     @Override
     public void connected(MonitoredConnection made, @Nullable MemberReport report) {
@@ -282,8 +282,8 @@ final class ConnectAttempt {
 
     @Override
     public void failed(ConnectFailure why) {
-      cancel(why.status());
-      owner.failed(why);
+      // Ignored, because the slow attempt may still succeed. For example, a proxy may reject the
+      // spare only because it allows one connection for each client.
     }
   }
 }

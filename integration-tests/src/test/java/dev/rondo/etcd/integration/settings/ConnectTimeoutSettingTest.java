@@ -85,6 +85,26 @@ class ConnectTimeoutSettingTest {
   }
 
   @Test
+  void aSlowAttemptSucceedsAlthoughFurtherConnectionsAreRefused() {
+    proxy.delay(TcpProxy.Direction.TO_CLIENT, Duration.ofSeconds(4));
+    try (TcpProxy refusing = TcpProxy.to("127.0.0.1", proxy.port());
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(proxy.authority())
+                .maxConnectionsPerEndpoint(1)
+                .connectTimeout(Duration.ofMinutes(1))
+                .build()) {
+      refusing.refuse();
+      await().until(() -> proxy.accepted() > 0);
+      proxy.retarget("127.0.0.1", refusing.port());
+
+      etcd.awaitReady(PATIENCE);
+
+      assertThat(proxy.accepted()).isGreaterThan(1);
+    }
+  }
+
+  @Test
   void rejectsATimeoutOutsideItsRangeWhenItIsSet() {
     String rule = "connectTimeout must be between 100 ms and 1 h, but was ";
 
