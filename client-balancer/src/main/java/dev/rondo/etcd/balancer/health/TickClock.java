@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * interval late is not counted, because this process evidently got no CPU time, so a missing
  * response proves nothing about the server.
  *
+ * <p>In a process that is permanently short of CPU time, every tick can be late. So of several late
+ * ticks in a row, every second one is counted. The process has run between the two ticks, and has
+ * had a chance to read its responses.
+ *
  * <p>The ticks and {@link #stop} run in gRPC's synchronization context. Any thread may call the
  * other methods.
  */
@@ -22,8 +26,8 @@ public final class TickClock {
   /** Receives the ticks. All times are in nanoseconds. */
   public interface Listener {
     /**
-     * Handles a tick that fired on time. Returns how long the clock may be suspended, or 0 to keep
-     * it running.
+     * Handles a tick that is counted. Returns how long the clock may be suspended, or 0 to keep it
+     * running.
      */
     long onTick();
 
@@ -33,6 +37,14 @@ public final class TickClock {
      */
     default long onLateTick() {
       return 0;
+    }
+
+    /**
+     * Returns whether no late tick should ever be counted. That suits a listener that compares
+     * response times, which mean nothing while the process is short of CPU time.
+     */
+    default boolean skipsAllLateTicks() {
+      return false;
     }
 
     /**
@@ -60,6 +72,7 @@ public final class TickClock {
 
   private @Nullable Timer timer; // for the next tick, or the end of the suspension
   private boolean isStopped;
+  private boolean wasSkipped; // whether the previous tick was too late to be counted
   private volatile int now;
 
   /** Creates a clock that is suspended until {@link #start} is called. */
@@ -115,10 +128,11 @@ public final class TickClock {
 
   private void tick(long lateAt) {
     state.set(State.RUNNING);
-    boolean isLate = nanoTime() - lateAt > 0;
+    boolean isSkipped = nanoTime() - lateAt > 0 && (!wasSkipped || listener.skipsAllLateTicks());
+    wasSkipped = isSkipped;
     int before = now; // no other thread writes it
-    now = isLate ? before : before + 1;
-    long pause = isLate ? listener.onLateTick() : listener.onTick();
+    now = isSkipped ? before : before + 1;
+    long pause = isSkipped ? listener.onLateTick() : listener.onTick();
     if (pause <= 0 || !state.compareAndSet(State.RUNNING, State.PAUSED)) {
       next();
     } else if (pause != UNTIL_STARTED) {

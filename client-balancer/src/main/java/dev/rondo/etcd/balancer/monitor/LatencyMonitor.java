@@ -88,6 +88,11 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
   }
 
   @Override
+  public boolean skipsAllLateTicks() {
+    return true;
+  }
+
+  @Override
   public long onLateTick() {
     for (EndpointConnection connection : local.connections()) {
       if (connection.has(read -> read.attempt().hedge() != null)) {
