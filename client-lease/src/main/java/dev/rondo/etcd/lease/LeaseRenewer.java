@@ -67,6 +67,19 @@ final class LeaseRenewer implements AutoCloseable {
     leases.values().stream().flatMap(Set::stream).toList().forEach(RenewedLease::renewUnlessDue);
   }
 
+  /**
+   * Renews the leases on these streams ahead of schedule, because their member is shutting down. It
+   * may be the only member, and a lease with its full TTL has the best chance to outlast a restart.
+   * Leases that have just been renewed are skipped, because some proxies send GOAWAY frequently.
+   */
+  void renewBeforeShutdown(RenewalStreams streams) {
+    leases.values().stream()
+        .flatMap(Set::stream)
+        .filter(lease -> streams(lease.id()) == streams && !lease.wasJustRenewed())
+        .toList()
+        .forEach(RenewedLease::renewUnlessDue);
+  }
+
   Calls calls() {
     return calls;
   }

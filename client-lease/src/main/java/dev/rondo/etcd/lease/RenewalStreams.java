@@ -58,6 +58,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   private int window = Integer.MAX_VALUE;
 
   private @Nullable ParallelStreams current;
+  private final List<Runnable> plannedMoves = new ArrayList<>(); // end the current streams
 
   /** Creates an instance that opens no stream until {@link #start} is called. */
   RenewalStreams(LeaseRenewer renewer, Calls calls, StreamReopener reopener) {
@@ -91,6 +92,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
 
   private void use(RenewalStream first) {
     current = new ParallelStreams(first, calls, this::newStream);
+    plannedMoves.clear();
   }
 
   private List<RenewalStream> streams() {
@@ -211,6 +213,27 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
     }
     renewer.answered(id, answer, sentAt, from);
     flush();
+    moveIfRenewed();
+  }
+
+  /** Renews the leases once more, and then leaves the member that is shutting down. */
+  @Override
+  public void movePlanned(RenewalStream from, Runnable move) {
+    if (!streams().contains(from)) {
+      move.run();
+      return;
+    }
+    plannedMoves.add(move);
+    if (plannedMoves.size() == 1) {
+      renewer.renewBeforeShutdown(this);
+    }
+    moveIfRenewed();
+  }
+
+  private void moveIfRenewed() {
+    if (!plannedMoves.isEmpty() && due.isEmpty() && current != null && current.inFlight() == 0) {
+      plannedMoves.forEach(Runnable::run);
+    }
   }
 
   /**

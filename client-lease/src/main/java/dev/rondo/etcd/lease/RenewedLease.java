@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.lease.pace.RenewalPace;
 import dev.rondo.etcd.lease.single.SingleRenewal;
 import java.time.Duration;
 import java.util.Optional;
@@ -147,6 +148,14 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     if (!renewal.isDue() && !renewalState.isOver()) {
       renewal.renew();
     }
+  }
+
+  /**
+   * Returns whether less than a tenth of the renewal interval has passed since the last renewal.
+   */
+  boolean wasJustRenewed() {
+    return renewer.now() - renewalState.confirmedAt()
+        < RenewalPace.afterRenewal(ttl().toNanos()) / 10;
   }
 
   /** Returns whether a server has confirmed that the lease exists. */

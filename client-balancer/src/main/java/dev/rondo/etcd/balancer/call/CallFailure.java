@@ -179,10 +179,18 @@ record CallFailure(
 
   /**
    * Returns the exception for a request that was never sent although endpoints are connected.
-   * Either they connected too late, or the load balancing policy was waiting for a leader.
+   * Either they connected too late, the write was held back from a connection that has stopped
+   * answering, or the load balancing policy was waiting for a leader.
    */
   private EtcdException notSent() {
     String timeout = timeoutText();
+    if (ifUnknown != Advice.UnknownOutcome.NONE && calls.context().channel().holdsWrites()) {
+      String detail =
+          "the write was not sent within "
+              + timeout
+              + ", because etcd has stopped responding. Check the network and the etcd members";
+      return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
+    }
     if (!calls.context().channel().awaitsLeader()) {
       String detail =
           calls.withReasonOr(

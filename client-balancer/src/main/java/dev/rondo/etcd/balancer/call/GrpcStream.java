@@ -313,6 +313,21 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
+  public boolean isMemberStalled() {
+    AttemptStream stream = attempt.stream();
+    if (stream == null) {
+      return false;
+    }
+    MemberHealth health = stream.connection().health();
+    return isStale || health.isProbed() || health.isDefragmenting();
+  }
+
+  @Override
+  public void expectMessage() {
+    progress.expectMessage();
+  }
+
+  @Override
   public void setStale(boolean isStaleNow) {
     if (isStale != isStaleNow) {
       isStale = isStaleNow;
@@ -326,11 +341,18 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
+  public void urgeMove(Runnable move) {
+    whileOpen(() -> listener.onMoveUrged(move));
+  }
+
+  @Override
   public void planMove(Runnable move) {
-    if (progressRequest == null) {
-      move.run();
-    } else {
+    AttemptStream stream = attempt.stream();
+    boolean isShutdown = stream != null && stream.connection().hasGoneAway();
+    if (isRenewal() ? isShutdown : progressRequest != null) {
       whileOpen(() -> listener.onMovePlanned(move));
+    } else {
+      move.run();
     }
   }
 

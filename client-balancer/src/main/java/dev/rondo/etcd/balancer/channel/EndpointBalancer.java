@@ -249,7 +249,8 @@ final class EndpointBalancer extends LoadBalancer {
                 policy,
                 connections(connected),
                 connections(voters),
-                connections(tracker.leaderTargets(voters)));
+                connections(tracker.leaderTargets(voters)),
+                tracker.isHandover());
     leaders.update(/* isUrgent= */ targets.leader().isEmpty() && !targets.voters().isEmpty());
     publisher.publish(
         targets,

@@ -224,6 +224,11 @@ public final class EndpointChannel {
     return keeper.current().read(balancer -> balancer.publisher().awaitsLeader(), false);
   }
 
+  /** Returns whether plain writes may be waiting because a connection has stopped answering. */
+  public boolean holdsWrites() {
+    return keeper.current().read(balancer -> balancer.publisher().holdsWrites(), false);
+  }
+
   /**
    * Takes note of the Raft term in a response. A new term indicates an etcd election, so the client
    * then asks the members for the new leader.

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives gRPC a new picker whenever the connections that calls may use have changed, or the errors
  * of the unreachable endpoints have changed. Runs in gRPC's synchronization context, except for
- * {@link #leader} and {@link #awaitsLeader}.
+ * {@link #leader}, {@link #awaitsLeader} and {@link #holdsWrites}.
  */
 final class PickerPublisher {
   private final Helper helper;
@@ -141,6 +141,11 @@ final class PickerPublisher {
   boolean awaitsLeader() {
     PickTargets targets = inEffect;
     return targets.leader().isEmpty() && !targets.voters().isEmpty();
+  }
+
+  /** See {@link EndpointChannel#holdsWrites}. */
+  boolean holdsWrites() {
+    return !inEffect.stalled().isEmpty();
   }
 
   /** See {@link EndpointChannel#leader}. */

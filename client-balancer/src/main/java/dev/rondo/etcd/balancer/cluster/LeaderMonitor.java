@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.time.Duration;
@@ -55,6 +56,7 @@ public final class LeaderMonitor {
   private boolean isProbingFast; // whether the next probes are scheduled at the short interval
   private boolean isStopped;
   private @Nullable Timer next;
+  private @Nullable Timer handoverEnd;
 
   /**
    * Creates a monitor that does not probe yet.
@@ -138,6 +140,27 @@ public final class LeaderMonitor {
       tracker.reset();
       onChange.run();
     }
+  }
+
+  /**
+   * Handles a GOAWAY from a member, which usually means that the member is shutting down. If that
+   * member is the leader, new writes wait for its successor, for at most {@link Limits#HANDOVER}.
+   * The GOAWAY may also come from a proxy, or from a server that limits the age of connections, so
+   * writes continue as soon as the client has reconnected to the same leader.
+   *
+   * @param member the member's last report; null if it never reported
+   */
+  public void memberSentGoAway(@Nullable MemberReport member) {
+    if (member != null && tracker.isLeader(member)) {
+      tracker.setHandover(true);
+      Timer.stop(handoverEnd);
+      handoverEnd = timers.schedule(this::endHandover, Limits.HANDOVER);
+    }
+  }
+
+  private void endHandover() {
+    tracker.setHandover(false);
+    onChange.run();
   }
 
   /**
@@ -270,6 +293,7 @@ public final class LeaderMonitor {
   public void stop() {
     isStopped = true;
     cancelNext();
+    Timer.stop(handoverEnd);
   }
 
   private void cancelNext() {

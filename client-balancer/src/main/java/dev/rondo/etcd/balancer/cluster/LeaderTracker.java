@@ -18,6 +18,7 @@ public final class LeaderTracker {
   private volatile long leaderId; // 0 while no member has reported a leader in this term
   private boolean isLost; // the client has lost its connection to the leader
   private boolean isQuorumConfirmed; // a quorum probe has succeeded since the leader was lost
+  private boolean isHandover; // the leader is shutting down, and writes wait for its successor
   private boolean mayBeRestarted; // a member has disconnected, or its report has changed
   private boolean mayBeRestored; // a restore from a backup may have lowered the term
   private volatile long probedTerm; // written by many threads; a race only causes an extra probe
@@ -81,6 +82,7 @@ public final class LeaderTracker {
     leaderId = report.leaderId();
     isLost = isLost && !hasChanged;
     isQuorumConfirmed = isQuorumConfirmed && !hasChanged;
+    isHandover = isHandover && !(hasChanged && leaderId != 0);
     return hasChanged;
   }
 
@@ -146,6 +148,17 @@ public final class LeaderTracker {
     leaderId = 0;
     isLost = false;
     isQuorumConfirmed = false;
+    isHandover = false;
+  }
+
+  /** Starts or ends the wait for the successor of a leader that is shutting down. */
+  void setHandover(boolean given) {
+    isHandover = given;
+  }
+
+  /** Returns whether writes wait for the successor of a leader that is shutting down. */
+  public boolean isHandover() {
+    return isHandover;
   }
 
   /**
@@ -179,7 +192,7 @@ public final class LeaderTracker {
    * <ul>
    *   <li>Only the leader, if it is known and connected.
    *   <li>No member, so that the request waits, if an election is in progress, the leader may be
-   *       down, or the leader has not confirmed its role yet.
+   *       down or is shutting down, or the leader has not confirmed its role yet.
    *   <li>All connected voting members, if the leader is alive but the client is not connected to
    *       it, or if no member provides leader information at all.
    * </ul>
@@ -197,7 +210,7 @@ public final class LeaderTracker {
         return leads ? List.of(voter) : List.of();
       }
     }
-    boolean isKnown = term == 0 || (leaderId != 0 && !isMissing());
+    boolean isKnown = term == 0 || (leaderId != 0 && !isMissing() && !isHandover);
     return isKnown ? connectedVoters : List.of();
   }
 }

@@ -61,6 +61,7 @@ final class AddressAttempt {
 
   private final EndpointPool pool;
   private final SocketAddress address;
+  private final SocketAddress dialed; // differs from address only in a simulation
   private final boolean isAlone; // true if this will be the endpoint's only connection
   private final BalancerContext context;
   private final ConnectAttempt owner;
@@ -82,7 +83,8 @@ final class AddressAttempt {
     this.startedAt = context.scheduler().nanoTime();
     Endpoint endpoint = pool.endpoint();
     this.verification = new ServerVerification(context, endpoint);
-    Subchannel subchannel = subchannel(endpoint, context.channel().dial(address));
+    this.dialed = context.channel().dial(address);
+    Subchannel subchannel = subchannel(endpoint, dialed);
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
@@ -152,7 +154,8 @@ final class AddressAttempt {
 
   private void broken(ConnectFailure why) {
     if (phase == Phase.SUCCEEDED) {
-      pool.lost(connection);
+      pool.lost(
+          connection, netty.hasReceivedGoAway() || context.channel().hasSimulatedGoAway(dialed));
     } else {
       fail(why);
     }

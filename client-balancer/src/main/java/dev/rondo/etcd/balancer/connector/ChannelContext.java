@@ -61,4 +61,10 @@ public record ChannelContext(
     Environment simulated = settings.environment();
     return simulated == null ? address : simulated.dial((InetSocketAddress) address);
   }
+
+  /** Returns whether the network is simulated, and the server at this address has sent GOAWAY. */
+  boolean hasSimulatedGoAway(SocketAddress dialed) {
+    Environment simulated = settings.environment();
+    return simulated != null && simulated.hasSentGoAway(dialed);
+  }
 }

@@ -187,8 +187,12 @@ public final class EndpointPool implements SearchedEndpoint {
    * Handles a connection that has been closed, or that the server is about to close (GOAWAY). Calls
    * in flight may complete on it.
    */
-  void lost(EndpointConnection gone) {
-    if (disconnect(gone, ConnectFailure.CONNECTION_LOST)) {
+  void lost(EndpointConnection gone, boolean isGoAway) {
+    if (isGoAway) {
+      gone.goAwayReceived();
+      memberOf(gone).ifPresent(member -> context.leaders().memberSentGoAway(member.report()));
+    }
+    if (disconnect(gone, ConnectFailure.CONNECTION_LOST) || gone.keepsWatches()) {
       gone.retire(ConnectFailure.CONNECTION_LOST.status());
     } else {
       gone.close();
@@ -197,7 +201,7 @@ public final class EndpointPool implements SearchedEndpoint {
 
   /** Stops using a connection. Calls in flight may complete on it. */
   void drop(EndpointConnection gone, Status why) {
-    if (disconnect(gone, ConnectFailure.of(why))) {
+    if (disconnect(gone, ConnectFailure.of(why)) || gone.keepsWatches()) {
       gone.drain(ConnectFailure.CONNECTION_LOST.status());
     }
   }

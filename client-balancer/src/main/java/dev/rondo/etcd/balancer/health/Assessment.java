@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -29,6 +30,7 @@ final class Assessment {
   Liveness liveness;
   Lag lag;
   long doubtedFor = -1;
+  OptionalLong backoffUntil;
 
   Assessment(long now, MemberEvidence evidence, Limits limits) {
     this.now = now;
@@ -39,6 +41,15 @@ final class Assessment {
     this.limits = limits;
     this.liveness = former.liveness();
     this.lag = former.lag();
+    this.backoffUntil = former.backoffUntil();
+  }
+
+  /**
+   * Returns the limits for the member's own round-trip time. They suit rules about the network.
+   * {@link #limits} also grow while all members are busy or silent.
+   */
+  Limits networkLimits() {
+    return limits.with(life.roundTrip(), limits.quorumTime());
   }
 
   boolean isAnyOther(Predicate<Assessment> condition) {
@@ -74,6 +85,7 @@ final class Assessment {
   }
 
   Ruling ruling() {
-    return new Ruling(liveness, lag, doubtedFor, Collections.unmodifiableSet(actions), limits);
+    return new Ruling(
+        liveness, lag, doubtedFor, backoffUntil, Collections.unmodifiableSet(actions), limits);
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
 import static dev.rondo.etcd.balancer.health.WantedAction.EVICT_STREAMS;
+import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_WATCHES;
 import static dev.rondo.etcd.balancer.health.WantedAction.MOVE_LOGINS;
 import static dev.rondo.etcd.balancer.health.WantedAction.MOVE_STREAMS;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
@@ -19,8 +20,8 @@ import java.util.List;
  * as sending a probe, failing streams over or disconnecting. The judge is a pure function of the
  * evidence about all members and of its own previous result. It runs once per {@linkplain
  * Limits#TICK tick} (50 ms) while any response is outstanding, and {@code HealthMonitor} carries
- * out the actions. Ticks in which this process did not get to run are skipped, so a client-side
- * pause does not count against a member.
+ * out the actions. A client-side pause counts as one tick at most ({@link TickClock}), so it is not
+ * held against a member.
  *
  * <p>The guiding idea is to compare the members with each other. A missing response may also be due
  * to an election, an overloaded cluster or the client's own network, so the client fails over
@@ -138,6 +139,10 @@ final class Judge {
     boolean isStillLate =
         member.liveness.isSuspect(member.limits)
             || (member.lag instanceof Lag.Behind && LagRules.isLate(member));
+    member.wantIf(
+        GIVE_UP_WATCHES,
+        member.quorum.awaitedFor() >= MoveLimits.STRANDED_WATCH
+            && member.isAnyOther(other -> other.connection.isReady()));
     if (isStillLate && member.connection.stalledFor() == 0 && member.now - round.settledAt() >= 0) {
       member.want(MOVE_STREAMS);
       member.wantIf(EVICT_STREAMS, member.quorum.awaitedFor() >= MoveLimits.HUNG_STREAM);

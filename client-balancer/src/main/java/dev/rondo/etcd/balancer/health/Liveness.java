@@ -39,6 +39,14 @@ sealed interface Liveness {
   }
 
   /**
+   * Returns whether the member has shown no sign of life for a probe timeout, while another member
+   * responds.
+   */
+  default boolean isSilentAlone(Limits limits) {
+    return false;
+  }
+
+  /**
    * The normal state, in which no status probe is outstanding.
    *
    * @param time how long the member has owed a response without sending any data
@@ -59,6 +67,8 @@ sealed interface Liveness {
    *     Through {@link #aloneFor}, {@code silentFor} decides the early disconnect and when calls
    *     are given up, whereas {@code waited} decides the verdict {@code SILENT} and the fallback
    *     disconnect
+   * @param isAlive whether the member has answered a gRPC health check since the probe, which shows
+   *     that its connection works
    * @param stalled the part of {@code waited} in which the connection's event loop was blocked or
    *     overloaded
    */
@@ -67,11 +77,12 @@ sealed interface Liveness {
       long allowance,
       boolean isNeeded,
       long silentFor,
+      boolean isAlive,
       long stalled,
       Elsewhere elsewhere)
       implements Liveness {
     Probed(boolean isNeeded) {
-      this(0, 0, isNeeded, 0, 0, new Elsewhere(-1, false, -1));
+      this(0, 0, isNeeded, 0, false, 0, new Elsewhere(-1, false, -1, false));
     }
 
     boolean isOverdue(Limits limits) {
@@ -81,6 +92,11 @@ sealed interface Liveness {
     @Override
     public boolean isSuspect(Limits limits) {
       return elsewhere.isComparable() && isOverdue(limits);
+    }
+
+    @Override
+    public boolean isSilentAlone(Limits limits) {
+      return elsewhere.isHeard() && aloneFor() >= limits.probeTimeout();
     }
 
     /**
@@ -111,8 +127,9 @@ sealed interface Liveness {
    *     saturated
    * @param quorumFor the time since another member showed that the cluster has a quorum, or -1 if
    *     none has
+   * @param hasNewLeader whether a new leader has been elected
    */
-  record Elsewhere(long heardFor, boolean isComparable, long quorumFor) {
+  record Elsewhere(long heardFor, boolean isComparable, long quorumFor, boolean hasNewLeader) {
     boolean isHeard() {
       return heardFor >= 0;
     }

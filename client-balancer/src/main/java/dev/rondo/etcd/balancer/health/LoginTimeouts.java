@@ -86,7 +86,7 @@ final class LoginTimeouts {
     long limit =
         Limits.doubled(isBusy ? LoginLimits.BUSY_SILENCE : LoginLimits.SILENCE, login.moves());
     return !elsewhere.isEmpty()
-        && member.wants(GIVE_UP_CALLS)
+        && (member.liveness.isSilentAlone(member.limits) || member.wants(GIVE_UP_CALLS))
         && member.liveness.silentFor() >= limit;
   }
 

@@ -163,12 +163,16 @@ public final class MemberHealth {
 
   void accept(Ruling next) {
     MemberVerdict before = judged;
+    boolean heldWrites = wants(WantedAction.HOLD_WRITES);
     ruling = next;
     judged = next.verdict(isLeaderless());
-    isVerdictNew |= judged != before;
+    isVerdictNew |= judged != before || heldWrites != wants(WantedAction.HOLD_WRITES);
   }
 
-  /** Returns whether the judge's verdict has changed since the previous call of this method. */
+  /**
+   * Returns whether the judge's verdict, or its decision to hold writes back, has changed since the
+   * previous call of this method.
+   */
   public boolean takeVerdictChange() {
     boolean was = isVerdictNew;
     isVerdictNew = false;
@@ -205,7 +209,7 @@ public final class MemberHealth {
    */
   public boolean isBypassed() {
     return wants(WantedAction.GIVE_UP_WRITES)
-        || (wants(WantedAction.GIVE_UP_CALLS) && signs.peek().hasNewLeader());
+        || (ruling.liveness().isSilentAlone(limits()) && signs.peek().hasNewLeader());
   }
 
   /**

@@ -5,6 +5,7 @@ import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -13,14 +14,26 @@ import java.util.Set;
  *
  * @param doubtedFor the time since an overdue write or login raised the suspicion that the member
  *     has lost its quorum, or -1 if there is no such suspicion
+ * @param backoffUntil the time until which TCP may still be waiting to retransmit data that was
+ *     lost in an outage; empty if the member has never been silent
  */
 record Ruling(
-    Liveness liveness, Lag lag, long doubtedFor, Set<WantedAction> actions, Limits limits) {
+    Liveness liveness,
+    Lag lag,
+    long doubtedFor,
+    OptionalLong backoffUntil,
+    Set<WantedAction> actions,
+    Limits limits) {
 
   /** Returns the initial ruling for a new connection, whose member counts as healthy. */
   static Ruling first(LivenessSettings settings) {
     return new Ruling(
-        new Liveness.Quiet(0), new Lag.Current(), -1, Set.of(), new Limits(settings, 0, 0, 0, 0));
+        new Liveness.Quiet(0),
+        new Lag.Current(),
+        -1,
+        OptionalLong.empty(),
+        Set.of(),
+        new Limits(settings, 0, 0, 0, 0));
   }
 
   /**

@@ -3,7 +3,9 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.health.WantedAction.CHECK_HEALTH;
 import static dev.rondo.etcd.balancer.health.WantedAction.DISCONNECT;
 import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_CALLS;
+import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_WATCHES;
 import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_WRITES;
+import static dev.rondo.etcd.balancer.health.WantedAction.HOLD_WRITES;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
@@ -16,7 +18,9 @@ import dev.rondo.etcd.balancer.health.Liveness.Quiet;
 import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
+import java.util.OptionalLong;
 
 /**
  * Detects members that have stopped responding although their TCP connection is still open, and
@@ -73,6 +77,15 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  * same 3 s. If large requests were sent before the probe, their estimated transfer time is added to
  * all waits that follow the probe. The waits also grow with the round-trip time.
  *
+ * <h2>New plain writes</h2>
+ *
+ * <p>A member that is not {@code SILENT} still gets calls, and that includes every member while the
+ * client's own network is down. But a plain write that has been sent into a dead connection ends
+ * with an unknown outcome. So once the probe has been unanswered for 500 ms, the client holds new
+ * plain writes back, whether or not other members respond. It does not do so if the member has
+ * answered a health check, because the connection then works, and holding the writes would only
+ * make them miss the member's next disk write.
+ *
  * <h2>What starts the check</h2>
  *
  * <p>The steps begin only when the member owes a response. A member that this client is
@@ -98,21 +111,27 @@ import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
  * connection stays open, and the client keeps sending probes and health checks on it.
  *
  * <p>The client gives these calls up once the member has been silent for {@link
- * Limits#probeTimeout} while another member responds. For a write, the cluster must also have shown
- * that it works without the member: it has elected a new leader, or another member has answered a
- * quorum probe that the client sends for this purpose. For example:
+ * Limits#probeTimeout} while another member responds, and either a new leader has been elected or
+ * TCP has had time for its {@linkplain Limits#retransmissions retransmissions}. For a write, the
+ * cluster must also have shown that it works without the member: it has elected a new leader, or
+ * another member has answered a quorum probe that the client sends for this purpose. For example:
  *
  * <ul>
- *   <li>At a frozen follower, these conditions are already met at step 4, so plain writes end with
- *       the disconnect.
+ *   <li>At a frozen follower, or at a leader that only this client cannot reach, plain writes end
+ *       1.7 s after the first of them was sent.
+ *   <li>If no member responded for the first 4 s, they end after about 9.5 s, because TCP's
+ *       retransmissions are far apart by then.
  *   <li>At a frozen leader, writes wait until the other members have elected a new leader.
  *   <li>At a member that keeps answering health checks, each answer restarts the count, so the
  *       calls can wait until their own deadlines. ({@code CallMover} still gives up a write one
  *       election timeout after a new leader has been elected.)
  * </ul>
  *
- * <p>The client also gives these calls up if the connection's event loop has been blocked for
- * {@link Limits#fallbackDisconnect}, because a new connection can use another event loop.
+ * <p>A watch that could not resume elsewhere also keeps the connection open. The client gives it up
+ * after {@link MoveLimits#STRANDED_WATCH_IN_SILENCE} without a sign of life.
+ *
+ * <p>The client also gives up these calls and watches if the event loop has been blocked for {@link
+ * Limits#fallbackDisconnect}, because a new connection can use another event loop.
  */
 final class SilenceRules {
   private SilenceRules() {}
@@ -193,16 +212,18 @@ final class SilenceRules {
   private static Probed tickLater(Assessment member, Probed before) {
     long allowance = before.waited() == 0 ? member.life.allowance() : before.allowance();
     boolean isNeeded = before.isNeeded() || isNeeded(member);
-    long silentFor =
+    boolean isAlive =
         switch (member.life.healthReply()) {
-          case SERVING, NOT_SERVING -> -member.limits.probeTimeout();
-          case NOT_ASKED, AWAITED -> before.silentFor();
+          case SERVING, NOT_SERVING -> true;
+          case NOT_ASKED, AWAITED -> false;
         };
+    long silentFor = isAlive ? -member.limits.probeTimeout() : before.silentFor();
     return new Probed(
         before.waited() + TICK,
         member.life.hasNewLeader() && before.waited() > 0 ? 0 : allowance,
         isNeeded,
         isNeeded ? silentFor + TICK : 0,
+        before.isAlive() || isAlive,
         before.stalled() + Math.min(member.connection.stalledFor(), TICK),
         elsewhere(member, before));
   }
@@ -227,7 +248,8 @@ final class SilenceRules {
     return new Elsewhere(
         timeSince(isHeard, before.heardFor()),
         before.isComparable() || isComparable,
-        member.life.hasNewLeader() ? Limits.HEAD_START : timeSince(hasQuorum, before.quorumFor()));
+        member.life.hasNewLeader() ? Limits.HEAD_START : timeSince(hasQuorum, before.quorumFor()),
+        before.hasNewLeader() || member.life.hasNewLeader());
   }
 
   /**
@@ -245,13 +267,10 @@ final class SilenceRules {
     member.wantIf(CHECK_HEALTH, isHealthCheckDue(member, probed));
     member.wantIf(DISCONNECT, isUnresponsive(member, probed));
 
-    // If this connection's event loop has stopped, give up its calls even if no other member
-    // responds. A new connection can run on another event loop.
-    boolean hasLoopStopped = member.connection.stalledFor() >= limits.fallbackDisconnect();
-    if (hasLoopStopped || (elsewhere.isHeard() && probed.aloneFor() >= limits.probeTimeout())) {
-      member.want(GIVE_UP_CALLS);
-      member.wantIf(GIVE_UP_WRITES, hasLoopStopped || elsewhere.quorumFor() >= Limits.HEAD_START);
-    }
+    member.wantIf(
+        HOLD_WRITES, !probed.isAlive() && probed.waited() >= holdTime(member) + probed.allowance());
+    trackBackoff(member, probed);
+    giveUpWaiting(member, probed);
     // The member may be a leader that is only paused. Before a write to it is given up, check
     // whether the other members have a quorum without it.
     if (probed.isOverdue(limits)
@@ -262,20 +281,65 @@ final class SilenceRules {
     }
   }
 
+  /** Returns how long the status probe may be unanswered before new plain writes are held back. */
+  private static long holdTime(Assessment member) {
+    return member.networkLimits().disconnect();
+  }
+
+  /**
+   * Estimates TCP's backoff while no member responds, which suggests that the client's network is
+   * down. TCP keeps doubling its retransmission interval, so its next retransmission can come as
+   * long after the outage as the outage has lasted. The estimate outlives the silence, because the
+   * member's data may get through long before the client's data does.
+   */
+  private static void trackBackoff(Assessment member, Probed probed) {
+    long backoff = probed.waited() + member.networkLimits().retransmissions() - 2 * Limits.PROMPT;
+    if (!probed.elsewhere().isHeard() && !probed.isAlive() && !isBackingOff(member, backoff)) {
+      member.backoffUntil = OptionalLong.of(member.now + backoff);
+    }
+  }
+
+  /** Returns whether TCP may still be waiting to retransmit when {@code time} has passed. */
+  private static boolean isBackingOff(Assessment member, long time) {
+    return member.backoffUntil.stream().anyMatch(until -> until - member.now > time);
+  }
+
+  /** Decides whether to give up the calls and watches that have outlasted the disconnect. */
+  private static void giveUpWaiting(Assessment member, Probed probed) {
+    Limits limits = member.limits;
+    Elsewhere elsewhere = probed.elsewhere();
+    if (member.connection.stalledFor() >= limits.fallbackDisconnect()) {
+      // The connection's event loop has stopped, and a new connection can run on another one. It
+      // does not matter whether other members respond.
+      member.want(GIVE_UP_CALLS);
+      member.want(GIVE_UP_WRITES);
+      member.want(GIVE_UP_WATCHES);
+    } else if (probed.isSilentAlone(limits)) {
+      boolean hasRetransmitted =
+          probed.waited() >= member.networkLimits().retransmissions() && !isBackingOff(member, 0);
+      if (hasRetransmitted || elsewhere.hasNewLeader()) {
+        member.want(GIVE_UP_CALLS);
+        member.wantIf(GIVE_UP_WRITES, elsewhere.quorumFor() >= Limits.HEAD_START);
+      }
+      member.wantIf(
+          GIVE_UP_WATCHES,
+          hasRetransmitted && probed.aloneFor() >= MoveLimits.STRANDED_WATCH_IN_SILENCE);
+    }
+  }
+
   /**
    * Returns whether to send a gRPC health check, which tells a slow disk from a frozen process. It
    * is due after a quarter of the probe timeout, so that the answer can arrive before the
    * disconnect. By default that is 125 ms, rounded down to whole ticks: 100 ms after the status
-   * probe. If no other member responds, it is due after 750 ms (a quarter of {@link
-   * Limits#fallbackDisconnect}).
+   * probe. If no other member responds, the answer is needed only by the {@link #holdTime}, so the
+   * health check is due after half of that time, by default 250 ms.
    */
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED
         && member.connection.isOpen()
         && !member.connection.isBalancer() // an L7 load balancer could route it to any member
         && probed.aloneFor() >= Math.max(TICK, Limits.wholeTicks(member.limits.probeTimeout() / 4))
-        && (probed.elsewhere().isHeard()
-            || probed.waited() >= member.limits.fallbackDisconnect() / 4);
+        && (probed.elsewhere().isHeard() || probed.waited() >= holdTime(member) / 2);
   }
 
   /**

@@ -9,11 +9,16 @@ import dev.rondo.etcd.balancer.limits.Limits;
  * the highest revision in other responses. The watch heartbeat does not help there, because it may
  * be routed to a different member than the stream.
  *
+ * <p>A stream can also get stuck while it replays past changes, although its revision is the latest
+ * one. The stream's owner therefore reports when it {@linkplain #expectMessage expects a message}.
+ *
  * <p>Messages may be recorded on any thread. Everything else runs in gRPC's synchronization
  * context.
  */
 public final class StreamProgress {
   private volatile long revision;
+  private volatile boolean isMessageExpected;
+  private long expectedFor;
 
   private long target; // the revision that the stream has to reach
   private long behindFor = -TICK; // negative until the next target is set
@@ -22,9 +27,17 @@ public final class StreamProgress {
 
   /** Records the revision in the header of a message. Must not be called concurrently. */
   public void received(long headerRevision) {
+    if (isMessageExpected) {
+      isMessageExpected = false;
+    }
     if (headerRevision > revision) {
       revision = headerRevision;
     }
+  }
+
+  /** Records that the stream is stuck unless a message arrives soon. Called on any thread. */
+  public void expectMessage() {
+    isMessageExpected = true;
   }
 
   /** Returns whether the stream has received a message with a revision. */
@@ -45,6 +58,7 @@ public final class StreamProgress {
    *     counts as lagging
    */
   public void tick(long latest, boolean canAsk) {
+    expectedFor = isMessageExpected ? expectedFor + TICK : 0;
     long reached = revision;
     behindFor += TICK;
     if (behindFor == 0) {
@@ -74,16 +88,18 @@ public final class StreamProgress {
   }
 
   /**
-   * Returns how long the stream counts as having been stuck, or -1 if it is not lagging. A stream
+   * Returns how long the stream counts as having been stuck, or -1 if it is not stuck. A stream
    * lags until it reaches its target, which is the highest revision that the client had seen when
    * the lag began.
    *
    * <p>The result is the longer of two times: the time since the stream last advanced, and the
    * duration of the lag minus {@link Limits#STALE_AFTER}. A stream that keeps advancing thus gets 2
-   * s to catch up, because this client may be the bottleneck.
+   * s to catch up, because this client may be the bottleneck. An expected message gets 2 s too,
+   * because the member may be busy scanning its history.
    */
   public long stuckFor() {
-    return behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE_AFTER);
+    long lagging = behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE_AFTER);
+    return Math.max(lagging, expectedFor - Limits.STALE_AFTER);
   }
 
   /** Returns whether the stream has been lagging for at least {@link Limits#STALE_AFTER}. */

@@ -22,6 +22,12 @@ public enum WantedAction {
    * be checked.
    */
   PROBE_QUORUM,
+  /**
+   * Send no new plain writes on the connection, because it has stopped answering. A write that is
+   * held back can still go to another member, or fail as not applied.
+   */
+  HOLD_WRITES,
+
   /** Tell the member's streams that their data may be out of date. */
   MARK_STALE,
   /**
@@ -29,20 +35,24 @@ public enum WantedAction {
    * elsewhere.
    */
   MOVE_STREAMS,
-  /** Cancel the streams that have stayed at the member despite the advice to fail over. */
+  /**
+   * Force the streams that have stayed at the member despite the advice to fail over. Only stranded
+   * watches, which could not resume elsewhere, may still stay.
+   */
   EVICT_STREAMS,
   /** Retry waiting logins on another member, at the cost of another password hash. */
   MOVE_LOGINS,
   /**
-   * Abandon the connection: route no more calls to it, and cancel its streams and all of its
-   * attempts that can be retried. The connection is closed once no other call is waiting on it.
+   * Abandon the connection: route no more calls to it, and fail over its streams and all of its
+   * attempts that can be retried. The connection is closed once no other call or stranded watch is
+   * waiting on it.
    */
   DISCONNECT,
   /**
    * After the disconnect, also give up the calls that are costly or impossible to retry, except for
-   * writes. This requires that another member responds, or that the connection's event loop has
-   * stopped. A blocked event loop at first only postpones the disconnect, and counts as stopped
-   * after {@code Limits.fallbackDisconnect} (3 s).
+   * writes. This requires that another member responds and TCP has had time to retransmit, or that
+   * the connection's event loop has stopped. A blocked event loop at first only postpones the
+   * disconnect, and counts as stopped after {@code Limits.fallbackDisconnect} (3 s).
    */
   GIVE_UP_CALLS,
   /**
@@ -50,5 +60,8 @@ public enum WantedAction {
    * works without this member or the connection's event loop has stopped. Their outcome is then
    * unknown.
    */
-  GIVE_UP_WRITES
+  GIVE_UP_WRITES,
+
+  /** Cancel the stranded watches too, because the member is unlikely to recover. They then end. */
+  GIVE_UP_WATCHES
 }

@@ -28,4 +28,12 @@ public interface Environment {
    * #newChannel} should use for the next connection attempt.
    */
   SocketAddress dial(InetSocketAddress address);
+
+  /**
+   * Returns whether the server at an address from {@link #dial} has announced with GOAWAY that it
+   * is closing the connection. gRPC itself reports that in the same way as a broken connection.
+   */
+  default boolean hasSentGoAway(SocketAddress dialed) {
+    return false;
+  }
 }

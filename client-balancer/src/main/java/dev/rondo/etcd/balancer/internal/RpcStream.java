@@ -92,6 +92,21 @@ public interface RpcStream<Q> {
   }
 
   /**
+   * Returns whether the balancer has noticed that the stream's member is not responding or is out
+   * of date. That explains a missing response on this stream, and the balancer will advise a
+   * failover if the stall lasts.
+   */
+  default boolean isMemberStalled() {
+    return false;
+  }
+
+  /**
+   * Reports that a healthy server would send a message on this stream soon. Behind an L7 (gRPC)
+   * load balancer, the stream counts as stuck if no message arrives.
+   */
+  default void expectMessage() {}
+
+  /**
    * Returns the time from which to count a lease's TTL, for a renewal that was sent at {@code
    * sentAt} and has just been answered. This is normally {@code sentAt}. It can be earlier if the
    * member may be a deposed leader, because the new leader does not know about renewals that the

@@ -21,10 +21,20 @@ public interface StreamListener<R> {
    * {@code move} ends the stream with a failure, so that the owner can open a new one.
    *
    * <p>If a failover is expensive, the owner may postpone it. This method is then called again
-   * every second. Once the member has not confirmed for 10 s that it is up to date, the stream is
-   * ended regardless.
+   * every second. Once the member has not confirmed for 10 s that it is up to date, {@link
+   * #onMoveUrged} follows.
    */
   default void onMoveAdvised(Runnable move) {
+    move.run();
+  }
+
+  /**
+   * Called when a watch stream has to fail over, because its member has been faulty for 10 s or the
+   * client has disconnected from it. The owner may keep the stream only for watches that a failover
+   * would end. This method is then called again every second, until the owner runs {@code move}, or
+   * the balancer gives up on the member and ends the stream.
+   */
+  default void onMoveUrged(Runnable move) {
     move.run();
   }
 
@@ -35,7 +45,8 @@ public interface StreamListener<R> {
    * regardless.
    *
    * <p>This method is called only for streams that have a {@linkplain RpcStream#setProgressRequest
-   * progress request}. Other streams are ended immediately.
+   * progress request}, and for lease renewal streams whose server is shutting down. Other streams
+   * are ended immediately.
    */
   default void onMovePlanned(Runnable move) {
     move.run();

@@ -198,6 +198,13 @@ public record Limits(
   public static final long FALLBACK_TIMEOUT = millis(3_000);
 
   /**
+   * The time within which TCP retransmits a lost packet three times on a local network. Linux first
+   * retransmits after about 200 ms and then doubles the interval, so the third retransmission comes
+   * after 1.4 s, or after 1.6 s if it was preceded by a tail loss probe.
+   */
+  private static final long THREE_RETRANSMISSIONS = millis(1_600);
+
+  /**
    * How long an observation about a member remains valid: a probe's response time, a report that
    * the member has no leader, or a fault seen behind an L7 load balancer. Older observations say
    * nothing about the member's current state.
@@ -211,6 +218,14 @@ public record Limits(
    * this client up to this much later.
    */
   public static final long HEAD_START = millis(250);
+
+  /**
+   * The longest time for which new writes wait for a new leader after the current leader has begun
+   * to shut down. The leader drops the writes that followers forward to it while it transfers the
+   * leadership. That transfer normally ends within 100 ms, but other clients can delay it by
+   * seconds, and the cluster works normally until then.
+   */
+  public static final long HANDOVER = millis(300);
 
   /**
    * How long a quorum probe must be unanswered before the client also checks whether the member is
@@ -324,6 +339,17 @@ public record Limits(
    */
   public long fallbackDisconnect() {
     return max(probeTimeout(), FALLBACK_TIMEOUT);
+  }
+
+  /**
+   * Returns how long a status probe must be unanswered before the client gives up the calls that it
+   * cannot retry, unless a new leader has been elected. Until then, lost packets can explain the
+   * silence, and a TCP retransmission may still deliver the calls. TCP adds the round-trip time to
+   * its retransmission timeout, so the time grows by eight round trips: normally 1.6 s, at most 9.6
+   * s.
+   */
+  public long retransmissions() {
+    return THREE_RETRANSMISSIONS + wholeTicks(8 * roundTrip);
   }
 
   /**
@@ -634,11 +660,26 @@ public record Limits(
 
     /**
      * How long a stream may be stuck at a faulty member, counted from the first sign of the fault,
-     * before the client cancels it. Until then the client only advises a failover, and the owner of
-     * the stream may choose to stay, for example because a watch could not resume elsewhere. A
-     * longer {@link #streamBackoff} can postpone both the advice and the cancellation.
+     * before it has to fail over. Until then the client only advises a failover, and the owner of
+     * the stream may choose to stay, for example because a watch is catching up. From then on, only
+     * {@linkplain #STRANDED_WATCH stranded watches} may stay. A longer {@link #streamBackoff} can
+     * postpone both the advice and the forced failover.
      */
     public static final long HUNG_STREAM = millis(10_000);
+
+    /**
+     * How long a stranded watch stays at a faulty member, which may still recover. A watch is
+     * stranded if etcd has compacted the revision from which it would resume, so that a failover
+     * would end it. The time is long enough to defragment a large store on a slow disk.
+     */
+    public static final long STRANDED_WATCH = millis(300_000);
+
+    /**
+     * Replaces {@link #STRANDED_WATCH} at a member that does not even answer gRPC health checks,
+     * while other members respond. The member or its TCP connection is then probably gone. The time
+     * covers a network fault of 10 s and the wait for the next TCP retransmission.
+     */
+    public static final long STRANDED_WATCH_IN_SILENCE = millis(30_000);
 
     /**
      * The budget for stream failovers. One failover per minute happens immediately. Further

@@ -109,6 +109,8 @@ final class StreamMover {
         MonitoredStream stream = attempt.attempt().monitoredStream();
         if (stream != null && member.connection().isReady()) {
           check(member, attempt, stream, earlier.get(attempt));
+        } else if (stream != null && member.connection().keepsWatches()) {
+          updateStaleness(member, attempt, stream); // the connection itself urges the failover
         }
       }
     }
@@ -124,10 +126,7 @@ final class StreamMover {
         health.balancesStreams()
             && member.connection().isFree()
             && isStuck(member, attempt, stream);
-    if (stream.readableKey() != null) { // the stream carries a watch
-      updateFreshness(member, attempt, stream);
-    }
-    stream.setStale(health.wants(WantedAction.MARK_STALE) || stream.progress().isStale());
+    updateStaleness(member, attempt, stream);
     if (health.isCorrupt() && !stream.isRenewal() && hasHealthyVoter()) {
       attempt.leave(CORRUPT); // the owner cannot choose to stay, and no budget is charged
       health.clock().start();
@@ -157,11 +156,22 @@ final class StreamMover {
       if (episode.tryAdvise()) {
         stream.adviseMove(() -> moveIfStillNeeded(member, attempt, why));
       }
-      if (health.wants(WantedAction.EVICT_STREAMS)
-          || (isStuck && episode.length >= MoveLimits.HUNG_STREAM)) {
+      if (health.wants(WantedAction.GIVE_UP_WATCHES)
+          || (isStuck && episode.length >= MoveLimits.STRANDED_WATCH)) {
         attempt.evict(why);
+      } else if (health.wants(WantedAction.EVICT_STREAMS)
+          || (isStuck && episode.length >= MoveLimits.HUNG_STREAM)) {
+        attempt.evictUnlessStranded(why);
       }
     }
+  }
+
+  private static void updateStaleness(
+      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
+    if (stream.readableKey() != null) { // the stream carries a watch
+      updateFreshness(member, attempt, stream);
+    }
+    stream.setStale(member.health().wants(WantedAction.MARK_STALE) || stream.progress().isStale());
   }
 
   private boolean hasHealthyVoter() {

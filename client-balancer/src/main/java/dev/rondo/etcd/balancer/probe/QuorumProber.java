@@ -87,10 +87,11 @@ public final class QuorumProber {
   /**
    * Sends a watch heartbeat. Unlike {@link #probe}, it uses the user's token and a key that the
    * user may read, if those are available. Heartbeats are sent continuously, so they should not
-   * show up as failed requests in etcd's metrics.
+   * show up as failed requests in etcd's metrics. They continue after a disconnect, for as long as
+   * stranded watches keep the connection open.
    */
   public void heartbeat() {
-    if (!canConfirm() || isInFlight) {
+    if (!sender.connection.isOpen() || isLearner || isInFlight) {
       return;
     }
     ReadableKey key = sender.connection.readableKey();

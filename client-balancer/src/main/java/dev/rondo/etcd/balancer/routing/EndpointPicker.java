@@ -134,7 +134,9 @@ public final class EndpointPicker extends SubchannelPicker {
         : strategy(RequiredMember.VOTERS).choose(connections).pick();
   }
 
-  private PickResult pick(CallAttempt attempt, List<EndpointConnection> connections) {
+  private PickResult pick(CallAttempt attempt, List<EndpointConnection> suitable) {
+    List<EndpointConnection> connections =
+        attempt.kind() == CallAttempt.Kind.WRITE ? withoutStalled(suitable) : suitable;
     EndpointConnection source = attempt.streamSource();
     if (source != null) {
       if (connections.contains(source)) {
@@ -143,6 +145,12 @@ public final class EndpointPicker extends SubchannelPicker {
       attempt.leaveStreamSource();
     }
     return connections.isEmpty() ? waitOrFail(attempt) : choose(attempt, connections).pick(attempt);
+  }
+
+  private List<EndpointConnection> withoutStalled(List<EndpointConnection> connections) {
+    return targets.stalled().isEmpty()
+        ? connections
+        : connections.stream().filter(each -> !targets.stalled().contains(each)).toList();
   }
 
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {

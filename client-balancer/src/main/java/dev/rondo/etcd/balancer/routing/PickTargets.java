@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.routing;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import java.util.List;
@@ -18,16 +19,18 @@ import java.util.List;
  * @param voters the connections for streams, and for other requests that need a voting member
  * @param readers the connections for requests that every member serves locally, even a learner
  * @param all the connections for requests that are pinned to one endpoint or member
+ * @param stalled the connections that have stopped answering, and therefore get no plain writes
  */
 public record PickTargets(
     List<EndpointConnection> leader,
     List<EndpointConnection> quorum,
     List<EndpointConnection> voters,
     List<EndpointConnection> readers,
-    List<EndpointConnection> all) {
+    List<EndpointConnection> all,
+    List<EndpointConnection> stalled) {
   /** No targets at all, so that every call waits. */
   public static final PickTargets NONE =
-      new PickTargets(List.of(), List.of(), List.of(), List.of(), List.of());
+      new PickTargets(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
   public PickTargets {
     leader = List.copyOf(leader);
@@ -35,6 +38,7 @@ public record PickTargets(
     voters = List.copyOf(voters);
     readers = List.copyOf(readers);
     all = List.copyOf(all);
+    stalled = List.copyOf(stalled);
   }
 
   /**
@@ -44,24 +48,31 @@ public record PickTargets(
    * @param voters the connections to voting members
    * @param leaders the connections for requests that should go to the leader: only the leader's,
    *     those of voting members that can forward to the leader, or none if such requests must wait
+   * @param isHandover whether the leader is shutting down and about to transfer its leadership.
+   *     Writes then wait for the new leader under every policy, but reads do not
    */
   public static PickTargets of(
       PickPolicy policy,
       List<EndpointConnection> connected,
       List<EndpointConnection> voters,
-      List<EndpointConnection> leaders) {
+      List<EndpointConnection> leaders,
+      boolean isHandover) {
     List<EndpointConnection> all = usable(connected);
     List<EndpointConnection> readers = usable(preferIntact(connected));
     // If only learners are connected, use them: they reject the calls with a clear error.
     List<EndpointConnection> voting = voters.isEmpty() ? readers : usable(preferIntact(voters));
     List<EndpointConnection> leader = voters.isEmpty() ? readers : forWrites(leaders, voters);
     List<EndpointConnection> anyVoter = voters.isEmpty() ? readers : usable(voters);
-    return switch (policy) {
-      case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(anyVoter, voting, voting, readers, all);
-      case LEADER_FOR_WRITES, QUICKEST -> new PickTargets(leader, voting, voting, readers, all);
-      case LEADER_FIRST ->
-          new PickTargets(leader, isUnfitForReads(leaders) ? voting : leader, voting, readers, all);
-    };
+    List<EndpointConnection> writers =
+        switch (policy) {
+          case ROUND_ROBIN, LEAST_BUSY -> isHandover ? leader : anyVoter;
+          case LEADER_FOR_WRITES, QUICKEST, LEADER_FIRST -> leader;
+        };
+    boolean readsAtLeader =
+        policy == PickPolicy.LEADER_FIRST && !isHandover && !isUnfitForReads(leaders);
+    List<EndpointConnection> stalled =
+        all.stream().filter(each -> each.health().wants(WantedAction.HOLD_WRITES)).toList();
+    return new PickTargets(writers, readsAtLeader ? leader : voting, voting, readers, all, stalled);
   }
 
   /** Returns the members without a {@code CORRUPT} alarm, or all members if each has one. */

@@ -73,6 +73,9 @@ public final class AttemptStream extends ClientStreamTracer {
   // The age at which a planned failover is enforced. Confined to gRPC's synchronization context.
   private long plannedMoveDeadline;
 
+  // The age at which the owner of a watch stream is next urged to fail over. Confined likewise.
+  private long nextUrge;
+
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
     this.connection = connection;
@@ -328,6 +331,22 @@ public final class AttemptStream extends ClientStreamTracer {
     } else {
       end(why);
       attempt.eventLoopEnded();
+    }
+  }
+
+  /**
+   * Evicts a long-lived stream, except for its stranded watches. A watch is stranded if etcd has
+   * compacted the revision from which it would resume, so that a failover would end it. Only the
+   * stream's owner can tell which watches those are, so this method urges the owner once a second
+   * to fail over all that it can. Must be called at each tick until the stream has ended.
+   */
+  public void evictUnlessStranded(Status why) {
+    MonitoredStream stream = attempt.monitoredStream();
+    if (stream == null || stream.isRenewal() || attempt.evictionReason() != null) {
+      evict(why);
+    } else if (age() >= nextUrge) {
+      nextUrge = age() + Limits.REPEAT;
+      stream.urgeMove(() -> attempt.evict(why));
     }
   }
 

@@ -38,9 +38,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>After {@link #becomeReady}, it accepts attempts.
  *   <li>It <em>ends</em> with {@link #drain}, {@link #retire}, {@link #discard} or {@link
  *       #evictAll}, and accepts no more attempts. If the member is unresponsive, attempts that
- *       cannot be retried may keep waiting, and the client can still probe the member on their
- *       behalf.
- *   <li>After {@link #close}, no more probes can be sent either.
+ *       cannot be retried may keep waiting, and so may watches that could not resume elsewhere. The
+ *       client can still probe the member on their behalf.
+ *   <li>After {@link #close}, no more probes can be sent either. The socket is closed as soon as
+ *       the last attempt has ended.
  * </ol>
  *
  * <p>Attempts are added and removed on any thread. The stage changes only in gRPC's synchronization
@@ -79,8 +80,12 @@ public final class EndpointConnection {
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null until then
   private volatile boolean isOpen = true; // until the subchannel is shut down
+  private volatile boolean closesSocket; // once no attempt is left
+  private volatile boolean hasGoneAway;
   private boolean isUnresponsive; // if true, ending also evicts calls, not only streams
+  private boolean mayKeepWatches; // although the connection has ended
   private boolean isReady;
+  private boolean wasReady;
 
   /**
    * Creates a connection that does not accept attempts yet.
@@ -435,6 +440,17 @@ public final class EndpointConnection {
     if (permits.areLimited()) {
       releaseStream(attempt);
     }
+    closeSocketIfIdle();
+  }
+
+  /**
+   * Closes the socket of a closed connection once its last attempt has ended. gRPC would keep the
+   * socket open for another 5 s, and a member that is shutting down waits for its clients' sockets.
+   */
+  private void closeSocketIfIdle() {
+    if (closesSocket && attempts.isEmpty()) {
+      netty.closeSocket();
+    }
   }
 
   /** Returns whether attempts may use this connection. */
@@ -454,6 +470,7 @@ public final class EndpointConnection {
       responsesToRuleOutBalancer.set(0); // without a member ID, responses cannot be compared
     }
     isReady = true;
+    wasReady = true;
     permits = new StreamPermits(netty.maxStreams());
     netty.observeReads(inbound);
     health.signs().responded(roundTrip.toNanos());
@@ -464,7 +481,18 @@ public final class EndpointConnection {
    * flight are allowed to complete.
    */
   public void drain(Status why) {
+    mayKeepWatches = false;
     end(why, false);
+  }
+
+  /** Records that the server has sent GOAWAY, which it does when it is shutting down. */
+  public void goAwayReceived() {
+    hasGoneAway = true;
+  }
+
+  /** Returns whether the server has sent GOAWAY. May be called on any thread. */
+  public boolean hasGoneAway() {
+    return hasGoneAway;
   }
 
   /**
@@ -487,20 +515,34 @@ public final class EndpointConnection {
   /**
    * Ends the connection to an unresponsive member: stops accepting attempts, and evicts the
    * attempts in flight. Attempts that {@linkplain CallAttempt#waitsForResponse are impossible or
-   * expensive to retry} may keep waiting for a while.
+   * expensive to retry} may keep waiting for a while, and so may {@linkplain
+   * AttemptStream#evictUnlessStranded stranded watches}.
    *
    * <p>If this client's defragmentation request is blocking the member, only long-lived streams are
    * evicted, because calls will complete after the defragmentation.
    */
   public void evictAll(Status why) {
+    mayKeepWatches = true;
     end(why, !health.isDefragmenting());
+  }
+
+  /** Returns whether the connection has ended, but stays open for the sake of a watch stream. */
+  public boolean keepsWatches() {
+    return has(this::isKeptWatch);
+  }
+
+  private boolean isKeptWatch(AttemptStream stream) {
+    return mayKeepWatches
+        && stream.hasWatches()
+        && stream.attempt().evictionReason() == null
+        && !health.wants(WantedAction.GIVE_UP_WATCHES);
   }
 
   private void end(Status why, boolean isUnresponsive) {
     this.isReady = false;
     this.end = why;
     this.isUnresponsive = isUnresponsive;
-    if (attempts.stream().noneMatch(this::isAwaiting)) {
+    if (!has(this::isAwaiting) && !keepsWatches()) {
       close();
     }
     evictAttempts();
@@ -510,19 +552,21 @@ public final class EndpointConnection {
   }
 
   /**
-   * Shuts the subchannel down, so that no more probes can be sent. gRPC closes the socket once the
+   * Shuts the subchannel down, so that no more probes can be sent. The socket is closed once the
    * attempts in flight have ended.
    */
   public void close() {
     if (isOpen) {
       isOpen = false;
       subchannel.shutdown();
+      closesSocket = wasReady; // etcd logs a warning for each handshake that is aborted
+      closeSocketIfIdle();
     }
   }
 
   /**
    * Returns whether the member can still be probed. A connection that has ended stays open as long
-   * as attempts keep waiting for its unresponsive member.
+   * as calls or watches keep waiting for its unresponsive member.
    */
   public boolean isOpen() {
     return isOpen;
@@ -553,6 +597,9 @@ public final class EndpointConnection {
     for (AttemptStream attempt : attempts) {
       if (isAwaiting(attempt)) {
         isAwaited = true;
+      } else if (isKeptWatch(attempt)) {
+        isAwaited = true;
+        attempt.evictUnlessStranded(why);
       } else if ((attempt.kind() == CallAttempt.Kind.STREAM && !attempt.isPreparingMove())
           || (isUnresponsive && attempt.kind() != CallAttempt.Kind.BLOCKING)) {
         attempt.evict(why);

@@ -54,6 +54,13 @@ public interface MonitoredStream {
   void adviseMove(Runnable move);
 
   /**
+   * Tells the owner to fail over everything that can continue at another member.
+   *
+   * @param move ends the stream. The owner runs it unless a watch on the stream is stranded
+   */
+  void urgeMove(Runnable move);
+
+  /**
    * Tells the owner that the stream must fail over shortly, for example because its connection is
    * ending, so that the owner can prepare.
    *

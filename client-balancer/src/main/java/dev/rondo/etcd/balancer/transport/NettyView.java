@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives access to facts about one connection that Netty knows but gRPC does not expose: the
- * server's limit on concurrent streams, the event loop, the server's certificates, and the socket
- * reads. gRPC shows Netty's objects only to the channel credentials, so the view is filled in by a
- * {@link NegotiationHook}.
+ * server's limit on concurrent streams, the event loop, the server's certificates, a GOAWAY, and
+ * the socket reads. gRPC shows Netty's objects only to the channel credentials, so the view is
+ * filled in by a {@link NegotiationHook}.
  */
 public final class NettyView {
   private static final Attributes.Key<NettyView> KEY =
@@ -55,6 +55,15 @@ public final class NettyView {
   int maxStreams() {
     Http2Connection made = connection;
     return made == null ? Integer.MAX_VALUE : made.local().maxActiveStreams();
+  }
+
+  /**
+   * Returns whether the server has announced with GOAWAY that it is closing the connection. gRPC
+   * reports that in the same way as a broken connection. Call this method after gRPC's report.
+   */
+  public boolean hasReceivedGoAway() {
+    Http2Connection made = connection;
+    return made != null && made.goAwayReceived();
   }
 
   /** Returns the event loop of the connection; null if it is not known. */

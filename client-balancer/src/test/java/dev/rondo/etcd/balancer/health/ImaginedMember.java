@@ -36,6 +36,8 @@ final class ImaginedMember {
     LAGGING,
     /** The member rejects quorum probes because it has no leader. */
     LEADERLESS,
+    /** The other members elect a new leader after a second. */
+    DEPOSED,
     LEARNER,
     /** The round-trip time to the member is 300 ms. */
     DISTANT,
@@ -142,7 +144,7 @@ final class ImaginedMember {
         heardAt,
         Owed.NOTHING,
         reply,
-        false,
+        is(Trait.DEPOSED) && now == SECOND,
         allowance,
         roundTrip,
         isBusy ? 6 * TICK : 0,

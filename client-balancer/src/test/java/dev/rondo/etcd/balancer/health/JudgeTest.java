@@ -80,47 +80,64 @@ class JudgeTest {
       delimiter = '|',
       textBlock =
           """
-          # the member        | the other  | what waits  | action         | first
-          FROZEN              | HEALTHY    | READ        | PROBE_STATUS   | 100
-          FROZEN DISTANT      | HEALTHY    | OTHER_CALL  | PROBE_STATUS   | 600
-          FROZEN              | HEALTHY    | LOGIN       | PROBE_STATUS   | 300
-          HEALTHY             | HEALTHY    | WATCHES     | PROBE_STATUS   |
-          HEALTHY             | HEALTHY    | WATCHES     | HEARTBEAT      | 1000
-          HEALTHY             | HEALTHY    | RENEWALS    | HEARTBEAT      |
-          LAGGING             | HEALTHY    | PLAIN_WRITE | PROBE_QUORUM   | 250
-          LAGGING             |            | PLAIN_WRITE | PROBE_QUORUM   |
-          FROZEN              | HEALTHY    | READ        | CHECK_HEALTH   | 200
-          FROZEN              | FROZEN     | READ        | CHECK_HEALTH   | 850
-          FROZEN              | HEALTHY    | READ        | DISCONNECT     | 600
-          FROZEN DESERTED     | HEALTHY    | READ        | DISCONNECT     | 600
-          FROZEN DISTANT      | HEALTHY    | OTHER_CALL  | DISCONNECT     | 1200
-          FROZEN UPLOAD       | HEALTHY    | READ        | DISCONNECT     | 1600
-          FROZEN LATER_UPLOAD | HEALTHY    | READ        | DISCONNECT     | 600
-          FROZEN SLOW_LOOP    | HEALTHY    | READ        | DISCONNECT     | 1600
-          FROZEN BLOCKED_LOOP | HEALTHY    | READ        | DISCONNECT     | 3100
-          FROZEN              | FROZEN     | READ        | DISCONNECT     | 3100
-          FROZEN              | SENDING    | READ        | DISCONNECT     | 3100
-          FROZEN              |            | READ        | DISCONNECT     | 3100
-          HUNG_DISK           | HEALTHY    | READ        | DISCONNECT     | 3100
-          NOT_SERVING         | HEALTHY    | READ        | DISCONNECT     | 250
-          LAGGING             | HEALTHY    | READ        | DISCONNECT     |
-          FROZEN              | HEALTHY    | OTHER_CALL  | GIVE_UP_CALLS  | 600
-          FROZEN              | PAUSED     | OTHER_CALL  | GIVE_UP_CALLS  | 2400
-          FROZEN              | FROZEN     | OTHER_CALL  | GIVE_UP_CALLS  |
-          FROZEN              | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES | 600
-          FROZEN              | LAGGING    | PLAIN_WRITE | GIVE_UP_WRITES |
-          FROZEN              | LEADERLESS | PLAIN_WRITE | GIVE_UP_WRITES |
-          HUNG_DISK           | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES |
-          NOT_SERVING         | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES |
-          FROZEN BLOCKED_LOOP |            | PLAIN_WRITE | GIVE_UP_WRITES | 3100
-          LAGGING             | HEALTHY    | WATCHES     | MOVE_STREAMS   | 1200
-          LAGGING             | HEALTHY    | WATCHES     | EVICT_STREAMS  | 11000
-          FROZEN BLOCKED_LOOP | HEALTHY    | WATCHES     | MOVE_STREAMS   |
-          FROZEN              | HEALTHY    | LOGIN       | MOVE_LOGINS    | 1800
-          FROZEN              | BUSY       | LOGIN       | MOVE_LOGINS    | 4300
-          FROZEN              | LEARNER    | LOGIN       | MOVE_LOGINS    |
-          LAGGING             | HEALTHY    | LOGIN       | MOVE_LOGINS    | 850
-          LAGGING BUSY        | HEALTHY    | LOGIN       | MOVE_LOGINS    |
+          # the member        | the other  | what waits  | action          | first
+          FROZEN              | HEALTHY    | READ        | PROBE_STATUS    | 100
+          FROZEN DISTANT      | HEALTHY    | OTHER_CALL  | PROBE_STATUS    | 600
+          FROZEN              | HEALTHY    | LOGIN       | PROBE_STATUS    | 300
+          HEALTHY             | HEALTHY    | WATCHES     | PROBE_STATUS    |
+          HEALTHY             | HEALTHY    | WATCHES     | HEARTBEAT       | 1000
+          HEALTHY             | HEALTHY    | RENEWALS    | HEARTBEAT       |
+          LAGGING             | HEALTHY    | PLAIN_WRITE | PROBE_QUORUM    | 250
+          LAGGING             |            | PLAIN_WRITE | PROBE_QUORUM    |
+          FROZEN              | HEALTHY    | READ        | CHECK_HEALTH    | 200
+          FROZEN              | FROZEN     | READ        | CHECK_HEALTH    | 350
+          FROZEN              | FROZEN     | PLAIN_WRITE | HOLD_WRITES     | 600
+          FROZEN              |            | PLAIN_WRITE | HOLD_WRITES     | 600
+          FROZEN              |            | READ        | HOLD_WRITES     | 600
+          FROZEN              |            | WATCHES     | HOLD_WRITES     | 2400
+          FROZEN DISTANT      |            | PLAIN_WRITE | HOLD_WRITES     | 1200
+          FROZEN UPLOAD       |            | PLAIN_WRITE | HOLD_WRITES     | 1600
+          HUNG_DISK           |            | PLAIN_WRITE | HOLD_WRITES     |
+          LAGGING             |            | PLAIN_WRITE | HOLD_WRITES     |
+          FROZEN              | HEALTHY    | READ        | DISCONNECT      | 600
+          FROZEN DESERTED     | HEALTHY    | READ        | DISCONNECT      | 600
+          FROZEN DISTANT      | HEALTHY    | OTHER_CALL  | DISCONNECT      | 1200
+          FROZEN UPLOAD       | HEALTHY    | READ        | DISCONNECT      | 1600
+          FROZEN LATER_UPLOAD | HEALTHY    | READ        | DISCONNECT      | 600
+          FROZEN SLOW_LOOP    | HEALTHY    | READ        | DISCONNECT      | 1600
+          FROZEN BLOCKED_LOOP | HEALTHY    | READ        | DISCONNECT      | 3100
+          FROZEN              | FROZEN     | READ        | DISCONNECT      | 3100
+          FROZEN              | SENDING    | READ        | DISCONNECT      | 3100
+          FROZEN              |            | READ        | DISCONNECT      | 3100
+          HUNG_DISK           | HEALTHY    | READ        | DISCONNECT      | 3100
+          NOT_SERVING         | HEALTHY    | READ        | DISCONNECT      | 250
+          LAGGING             | HEALTHY    | READ        | DISCONNECT      |
+          FROZEN              | HEALTHY    | OTHER_CALL  | GIVE_UP_CALLS   | 1700
+          FROZEN              | PAUSED     | OTHER_CALL  | GIVE_UP_CALLS   | 5300
+          FROZEN              | FROZEN     | OTHER_CALL  | GIVE_UP_CALLS   |
+          FROZEN              | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  | 1700
+          FROZEN              | PAUSED     | PLAIN_WRITE | GIVE_UP_WRITES  | 5300
+          FROZEN DEPOSED      | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  | 1000
+          FROZEN DISTANT      | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  | 4600
+          FROZEN              | LAGGING    | PLAIN_WRITE | GIVE_UP_WRITES  |
+          FROZEN              | LEADERLESS | PLAIN_WRITE | GIVE_UP_WRITES  |
+          HUNG_DISK           | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  |
+          NOT_SERVING         | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  |
+          FROZEN BLOCKED_LOOP |            | PLAIN_WRITE | GIVE_UP_WRITES  | 3100
+          LAGGING             | HEALTHY    | WATCHES     | MOVE_STREAMS    | 1200
+          LAGGING             | HEALTHY    | WATCHES     | EVICT_STREAMS   | 11000
+          FROZEN BLOCKED_LOOP | HEALTHY    | WATCHES     | MOVE_STREAMS    |
+          FROZEN              | HEALTHY    | WATCHES     | GIVE_UP_WATCHES | 31900
+          FROZEN              |            | WATCHES     | GIVE_UP_WATCHES |
+          HUNG_DISK           | HEALTHY    | WATCHES     | GIVE_UP_WATCHES | 301000
+          LAGGING             | HEALTHY    | WATCHES     | GIVE_UP_WATCHES | 301000
+          LAGGING             |            | WATCHES     | GIVE_UP_WATCHES |
+          FROZEN BLOCKED_LOOP |            | READ        | GIVE_UP_WATCHES | 3100
+          FROZEN              | HEALTHY    | LOGIN       | MOVE_LOGINS     | 1800
+          FROZEN              | BUSY       | LOGIN       | MOVE_LOGINS     | 4300
+          FROZEN              | LEARNER    | LOGIN       | MOVE_LOGINS     |
+          LAGGING             | HEALTHY    | LOGIN       | MOVE_LOGINS     | 850
+          LAGGING BUSY        | HEALTHY    | LOGIN       | MOVE_LOGINS     |
           """)
   void requestsEachActionAtTheExpectedTime(
       String member,
@@ -165,14 +182,14 @@ class JudgeTest {
   }
 
   /**
-   * Runs the judge for 15 s, and returns the value of {@code finding} for the first member at each
+   * Runs the judge for 310 s, and returns the value of {@code finding} for the first member at each
    * tick.
    */
   private static <T> List<T> run(
       List<ImaginedMember> members, Function<ImaginedMember, T> finding) {
     List<T> findings = new ArrayList<>(List.of(finding.apply(members.get(0))));
     LagRules.Round round = new LagRules.Round.Closed(0, 0);
-    for (int tick = 1; tick <= 300; tick++) {
+    for (int tick = 1; tick <= 6_200; tick++) {
       long now = tick * TICK;
       var evidence =
           new Judge.Evidence(

@@ -121,6 +121,7 @@ class LimitsTest {
         Map.entry("probeTimeout", limits.probeTimeout()),
         Map.entry("disconnect", limits.disconnect()),
         Map.entry("fallbackDisconnect", limits.fallbackDisconnect()),
+        Map.entry("retransmissions", limits.retransmissions()),
         Map.entry("lateProbe", limits.lateProbe()),
         Map.entry("lateRead", limits.lateRead()),
         Map.entry("lateCall", limits.lateCall()),

@@ -30,6 +30,12 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
 
     void received(RenewalStream from, LeaseKeepAliveResponse answer);
 
+    /**
+     * Called when the stream's server is shutting down. The stream still works for a moment, and
+     * ends when {@code move} is run.
+     */
+    void movePlanned(RenewalStream from, Runnable move);
+
     void ended(RenewalStream over, @Nullable EtcdException failure);
   }
 
@@ -181,6 +187,11 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   @Override
   public void onMessage(LeaseKeepAliveResponse answer) {
     owner.received(this, answer);
+  }
+
+  @Override
+  public void onMovePlanned(Runnable move) {
+    owner.movePlanned(this, move);
   }
 
   @Override

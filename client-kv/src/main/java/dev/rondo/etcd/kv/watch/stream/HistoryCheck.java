@@ -74,6 +74,23 @@ final class HistoryCheck {
         isCompacted -> isCompacted ? bisect(middle, kept) : bisect(compacted, middle));
   }
 
+  /**
+   * Returns whether a compaction keeps a watch from resuming at {@code next}.
+   *
+   * @param isHistoryComplete whether etcd keeps the deletes of exactly the compacted revision, so
+   *     that a watch can start there
+   */
+  CompletableFuture<Boolean> preventsResume(long next, boolean isHistoryComplete) {
+    // Read the preceding revision first, because etcd may not have reached the next one.
+    return Operations.thenCall(
+        OPERATION,
+        isCompacted(Math.max(1, next - 1)),
+        isCompacted ->
+            isCompacted && isHistoryComplete
+                ? isCompacted(next)
+                : CompletableFuture.completedFuture(isCompacted));
+  }
+
   /** Returns whether etcd rejects a read at this revision as compacted. */
   CompletableFuture<Boolean> isCompacted(long revision) {
     return Operations.chain(

@@ -102,8 +102,15 @@ final class MemberFixes {
    * was last reported on the stream's TCP connection.
    */
   boolean isProgressOrdered() {
-    return !mayBeProxy()
-        && (known == null ? WatchFixes.of(rpc.reportedVersion()) : known).isProgressOrdered();
+    return assumed().isProgressOrdered();
+  }
+
+  /** Returns the fixes that the member is known to have so far, without sending a request. */
+  WatchFixes assumed() {
+    if (mayBeProxy()) {
+      return WatchFixes.NONE;
+    }
+    return known == null ? WatchFixes.of(rpc.reportedVersion()) : known;
   }
 
   /**

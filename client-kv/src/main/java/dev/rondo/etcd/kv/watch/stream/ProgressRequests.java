@@ -40,6 +40,8 @@ final class ProgressRequests {
    */
   private long futureRevision;
 
+  private long highestStart; // of all watches on the stream, including those of the next revision
+
   ProgressRequests(
       WatchManager manager,
       RpcStream<WatchRequest> rpc,
@@ -55,6 +57,7 @@ final class ProgressRequests {
 
   /** Called when the server has created a watch whose next revision is {@code next}. */
   void watchCreated(long next) {
+    highestStart = Math.max(highestStart, next);
     if (next > manager.calls().history().latest().revision() + 1) {
       futureRevision = Math.max(futureRevision, next);
     }
@@ -106,10 +109,23 @@ final class ProgressRequests {
     if (watches()
         .map(ResumableWatch::freshness)
         .anyMatch(each -> each.isCatchingUp(manager.now()) || each.awaitsProgress())) {
+      expectResponse();
       requestIfOrdered();
       watchCatchesUp();
     } else if (watches().anyMatch(watch -> watch.freshness().isFromThePast(watch.next()))) {
       requestIfOrdered();
+    }
+  }
+
+  /**
+   * Lets the balancer detect that the stream hangs while a watch catches up. A healthy member sends
+   * either past events or a progress response, provided that it has reached the start revisions of
+   * all watches.
+   */
+  private void expectResponse() {
+    if (highestStart <= manager.calls().history().latest().revision()
+        && watches().anyMatch(watch -> watch.freshness().awaitsProgress())) {
+      rpc.expectMessage();
     }
   }
 

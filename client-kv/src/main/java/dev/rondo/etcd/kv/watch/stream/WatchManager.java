@@ -196,9 +196,9 @@ final class WatchManager implements AutoCloseable {
    * Moves watches that a member has not created in time to another member. There they get a
    * separate stream, so that they cannot delay other watches.
    *
-   * @param isAlive whether the member is still sending messages for the other watches on the
-   *     stream. If so, those watches stay. Otherwise they move too, because the stream may be
-   *     stuck.
+   * @param isAlive whether the other watches on the stream stay. They do if the member is still
+   *     sending messages for them, or if the whole member has stalled, in which case the balancer
+   *     decides when they move. Otherwise they move now, because the stream may be stuck.
    */
   void creationsTimedOut(WatchStream stream, List<ResumableWatch> late, boolean isAlive) {
     EtcdException failure =
@@ -286,9 +286,9 @@ final class WatchManager implements AutoCloseable {
       isStaleLogged = true;
       staleLoggedAt = OptionalLong.of(now());
       log.warn(
-          "watches and caches may be out of date: no member has confirmed in time that it is up to"
-              + " date, so they stay on {}. Check whether the cluster has a quorum, and whether the"
-              + " network link is saturated",
+          "watches and caches may be out of date: {} has not confirmed in time that it is up to"
+              + " date, and they cannot continue at another member. Check that member, whether the"
+              + " cluster has a quorum, and whether the network link is saturated",
           changed.where());
     } else if (!isAnyStale && isStaleLogged) {
       isStaleLogged = false;

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
@@ -7,12 +9,18 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the watches of one stream move to another member, after the balancer has advised or
- * planned a move. Accessed only by tasks of the {@link WatchManager}.
+ * Decides when the watches of one stream move to another member, after the balancer has advised,
+ * urged or planned a move. Accessed only by tasks of the {@link WatchManager}.
+ *
+ * <p>A quiet watch is <em>stranded</em> if etcd has compacted its next revision. It still works on
+ * its current stream, but would end as compacted on any other. This is common, because operators
+ * defragment the members, which stalls them, right after a compaction. So before watches leave a
+ * faulty member, this class reads at their revisions to find the stranded ones. Those stay, and the
+ * others leave without them. When the member responds again, a progress response advances the
+ * stranded watches beyond the compaction.
  */
 final class WatchMoves {
   /**
@@ -21,28 +29,57 @@ final class WatchMoves {
    */
   private static final Duration MOVE_INTERVAL = Duration.ofMillis(200);
 
+  /** How strongly the balancer wants the watches to leave a faulty member. */
+  private enum Urgency {
+    /** The member has stalled briefly. Waiting is better than reading a whole range again. */
+    BRIEF_STALL,
+
+    /** The member is stale, so watches that can read their ranges again should do that. */
+    STALE,
+
+    /** Only stranded watches may stay. */
+    URGED
+  }
+
+  /** The balancer's wish for a move. Running {@code move} ends the stream. */
+  private record Request(Urgency urgency, Runnable move) {}
+
   private final WatchManager manager;
   private final Collection<Created> created; // a live view of the stream's watches
   private final ProgressRequests progress;
+  private final MemberFixes fixes;
+  private final Runnable retireStream;
+
+  private @Nullable Request pending; // the latest request, while the history is being checked
+  private long strandedUpTo; // no watch can resume at this revision or an earlier one
   private @Nullable Runnable plannedMove; // runs once progress has reached all watches
   private @Nullable Timer nextRequest; // null unless a move is planned
 
-  WatchMoves(WatchManager manager, Collection<Created> created, ProgressRequests progress) {
+  /**
+   * Creates an instance for one stream.
+   *
+   * @param retireStream keeps further watches away from the stream
+   */
+  WatchMoves(
+      WatchManager manager,
+      Collection<Created> created,
+      ProgressRequests progress,
+      MemberFixes fixes,
+      Runnable retireStream) {
     this.manager = manager;
     this.created = created;
     this.progress = progress;
+    this.fixes = fixes;
+    this.retireStream = retireStream;
   }
 
   /**
-   * Called when the balancer advises a move to a better member. Runs {@code move}, either
-   * immediately or in a later task, except in three cases:
+   * Called when the balancer advises a move to a better member. Moves all watches that are not
+   * stranded, except in two cases:
    *
    * <ul>
    *   <li>A watch is catching up on many past revisions. That work slows its member down, and would
    *       slow down the next member too.
-   *   <li>The next revision of a quiet watch has been compacted. After a move, that watch would end
-   *       or read its whole range again, which is worse than waiting for a stalled member. This
-   *       case is to be expected, because operators defragment members right after a compaction.
    *   <li>The read that checks for a compaction fails, for example because the password has
    *       changed. The new member would reject the watches as well.
    * </ul>
@@ -52,29 +89,109 @@ final class WatchMoves {
    *     again.
    */
   void advised(boolean isStale, Runnable move) {
-    List<ResumableWatch> watches = created.stream().map(Created::watch).toList();
-    if (watches.isEmpty()) {
+    if (watches().stream().noneMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
+      begin(new Request(isStale ? Urgency.STALE : Urgency.BRIEF_STALL, move));
+    }
+  }
+
+  /** Called when the balancer urges a move. Moves all watches that are not stranded. */
+  void urged(Runnable move) {
+    retireStream.run();
+    Request request = new Request(Urgency.URGED, move);
+    if (watches().stream().allMatch(watch -> mayResync(watch, request))) {
       move.run();
+    } else {
+      begin(request);
+    }
+  }
+
+  private void begin(Request request) {
+    Request earlier = pending;
+    if (earlier != null) {
+      pending = earlier.urgency().compareTo(request.urgency()) > 0 ? earlier : request;
       return;
     }
-    if (watches.stream().anyMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
+    pending = request;
+    List<ResumableWatch> unchecked =
+        watches().stream()
+            .filter(watch -> watch.next() > strandedUpTo)
+            .sorted(Comparator.comparingLong(ResumableWatch::next))
+            .toList();
+    findStranded(unchecked, /* index= */ 0); // usually even the oldest watch can resume
+  }
+
+  /**
+   * Finds the stranded watches by bisection, and then completes the pending request.
+   *
+   * @param unchecked the watches that may be stranded, sorted by their next revision
+   * @param index the position of the watch to check first
+   */
+  private void findStranded(List<ResumableWatch> unchecked, int index) {
+    if (unchecked.isEmpty()) {
+      complete();
       return;
     }
-    Optional<ResumableWatch> oldest =
-        watches.stream()
-            .filter(watch -> !(isStale && watch.options().resyncsWhenCompacted()))
-            .min(Comparator.comparingLong(ResumableWatch::next));
-    ResumableWatch checked = oldest.orElse(watches.get(0));
-    var unused =
-        new HistoryCheck(manager.calls(), checked.range().firstKey())
-            .isCompacted(Math.max(1, checked.next() - 1))
-            .thenAcceptAsync(
-                isCompacted -> {
-                  if (!isCompacted || oldest.isEmpty()) {
-                    move.run();
-                  }
-                },
-                manager.tasks());
+    ResumableWatch watch = unchecked.get(index);
+    long next = watch.next();
+    manager.whenDone(
+        new HistoryCheck(manager.calls(), watch.range().firstKey())
+            .preventsResume(next, fixes.assumed().isHistoryComplete()),
+        (isStranded, failure) -> {
+          if (failure != null) {
+            checkFailed(failure);
+            return;
+          }
+          strandedUpTo = isStranded ? Math.max(strandedUpTo, next) : strandedUpTo;
+          List<ResumableWatch> rest =
+              isStranded
+                  ? unchecked.stream().skip(index + 1L).filter(each -> each.next() > next).toList()
+                  : unchecked.subList(0, index);
+          findStranded(rest, rest.size() / 2);
+        });
+  }
+
+  /**
+   * Handles a failed check. If no member could be reached, the watches stay until the next request.
+   * Any other failure says nothing about a compaction, and does not hold up an urged move.
+   */
+  private void checkFailed(Throwable failure) {
+    boolean isTemporary =
+        failure instanceof EtcdException known
+            && known.code().category() == Code.Category.RETRY_LATER;
+    if (!isTemporary && pending != null && pending.urgency() == Urgency.URGED) {
+      complete();
+    }
+    pending = null;
+  }
+
+  /** Moves the whole stream, or, if it has stranded watches, only the other watches. */
+  private void complete() {
+    Request request = pending;
+    pending = null;
+    if (request == null) {
+      return; // the stream has ended
+    }
+    List<ResumableWatch> leaving =
+        watches().stream()
+            .filter(watch -> watch.next() > strandedUpTo || mayResync(watch, request))
+            .toList();
+    if (leaving.size() == created.size()) {
+      request.move().run();
+      return;
+    }
+    retireStream.run();
+    leaving.forEach(ResumableWatch::leaveStream);
+    if (fixes.isProgressOrdered()) {
+      progress.request();
+    }
+  }
+
+  private static boolean mayResync(ResumableWatch watch, Request request) {
+    return request.urgency() != Urgency.BRIEF_STALL && watch.options().resyncsWhenCompacted();
+  }
+
+  private List<ResumableWatch> watches() {
+    return created.stream().map(Created::watch).toList();
   }
 
   /**
@@ -113,10 +230,11 @@ final class WatchMoves {
   }
 
   private List<ResumableWatch> watchesPast(long revision) {
-    return created.stream().map(Created::watch).filter(watch -> watch.next() > revision).toList();
+    return watches().stream().filter(watch -> watch.next() > revision).toList();
   }
 
   void stop() {
+    pending = null;
     Timer.stop(nextRequest);
   }
 }

@@ -56,8 +56,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     /** Accepts no new watches until the server responds to a create request. */
     HELD_UP,
     /**
-     * Keeps its watches but accepts no new ones, because its authentication token is outdated or
-     * the stream is about to end.
+     * Keeps its watches but accepts no new ones, because its authentication token is outdated, its
+     * member has had a fault, or the stream is about to end.
      */
     RETIRED,
     /** Has ended or was stopped, and ignores any messages that still arrive. */
@@ -99,7 +99,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     this.fixes = new MemberFixes(manager, rpc, creations::usesRequestedIds);
     this.catchingUp = new CatchUpGate(manager, this, fixes);
     this.progress = new ProgressRequests(manager, rpc, fixes, created.values(), this::endSearch);
-    this.moves = new WatchMoves(manager, created.values(), progress);
+    this.moves = new WatchMoves(manager, created.values(), progress, fixes, this::retire);
     requestMessages();
   }
 
@@ -158,7 +158,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     List<ResumableWatch> late = detachAll(creations.requested());
     if (!late.isEmpty()) {
       change(State.OPEN, State.HELD_UP);
-      manager.creationsTimedOut(this, late, isReceiving && live > 0);
+      manager.creationsTimedOut(this, late, (isReceiving || rpc.isMemberStalled()) && live > 0);
     }
   }
 
@@ -181,6 +181,19 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     released.forEach(manager::assign);
     if (!released.isEmpty() && live == 0) {
       manager.close(this);
+    }
+  }
+
+  /**
+   * Stops accepting watches, because the stream's member is faulty, and moves the watches that the
+   * member has not created yet to other streams.
+   */
+  private void retire() {
+    if (state != State.OVER) {
+      state = State.RETIRED;
+      manager.avoid(this);
+      detachAll(creations.requested()).forEach(watch -> watch.streamEnded(null));
+      releaseWaiting();
     }
   }
 
@@ -294,6 +307,11 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   @Override
   public void onMoveAdvised(Runnable move) {
     moves.advised(rpc.isStale(), move);
+  }
+
+  @Override
+  public void onMoveUrged(Runnable move) {
+    moves.urged(move);
   }
 
   @Override
