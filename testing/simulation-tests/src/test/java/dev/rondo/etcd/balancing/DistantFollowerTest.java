@@ -32,6 +32,7 @@ class DistantFollowerTest {
       cluster.leader().kill();
       cluster.advance(Duration.ofMillis(900));
       cluster.consensus().elect(successor);
+      cluster.consensus().deliverHeartbeats();
       cluster.advance(Duration.ofSeconds(5));
 
       assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);

@@ -82,7 +82,7 @@ class FrozenLeaderTest {
   }
 
   @Test
-  void aPlainPutFailsQuicklyIfOnlyThisClientIsPartitionedFromTheLeader() {
+  void aPlainPutFailsAfterThreeRetransmissionsIfOnlyThisClientHasLostTheLeader() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       var process = cluster.newProcess();
       KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
@@ -91,7 +91,7 @@ class FrozenLeaderTest {
       var put = kv.async().put("key", "lost");
 
       assertThat(cluster.runUntil("the put has failed", put::isCompletedExceptionally))
-          .isLessThan(Duration.ofMillis(700));
+          .isBetween(Duration.ofMillis(1_650), Duration.ofMillis(1_800));
     }
   }
 

@@ -20,6 +20,7 @@ import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RecoveryCheck;
 import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.seeds.run.SeededWorkload;
+import dev.rondo.etcd.seeds.waiting.ShortFaultRun;
 import dev.rondo.etcd.seeds.watch.CacheFollowers;
 import dev.rondo.etcd.seeds.watch.PersistentCaches;
 import dev.rondo.etcd.seeds.watch.PlainWatches;
@@ -95,7 +96,10 @@ final class SeededRun {
     return context;
   }
 
-  /** Runs a seed, and then its routine event and its misrouting on clusters of their own. */
+  /**
+   * Runs a seed, and then its routine event, its misrouting and its short faults on clusters of
+   * their own.
+   */
   static void runAll(long seed) {
     SeededRun run = new SeededRun(seed);
     run.run();
@@ -103,6 +107,12 @@ final class SeededRun {
     run.traced(own, () -> RoutineRun.run(seed, own));
     EventLoop misrouted = new EventLoop(seed);
     run.traced(misrouted, () -> MisroutedRun.run(seed, misrouted));
+    runShortFaults(seed);
+  }
+
+  static void runShortFaults(long seed) {
+    EventLoop own = new EventLoop(seed);
+    new SeededRun(seed).traced(own, () -> ShortFaultRun.run(own));
   }
 
   private void traced(EventLoop events, Runnable life) {

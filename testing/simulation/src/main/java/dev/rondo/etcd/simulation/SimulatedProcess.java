@@ -185,6 +185,11 @@ public final class SimulatedProcess {
     public SocketAddress dial(InetSocketAddress address) {
       return front.dial(address);
     }
+
+    @Override
+    public boolean hasSentGoAway(SocketAddress dialed) {
+      return links.values().stream().anyMatch(link -> link.hasSentGoAway(dialed));
+    }
   }
 
   private final class ProcessScheduler extends ExecutorScheduler {

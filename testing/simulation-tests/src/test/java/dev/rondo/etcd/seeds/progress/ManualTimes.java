@@ -28,6 +28,12 @@ final class ManualTimes {
   /** liveness.md: steps 1 and 3, after which all calls leave a silent member. */
   private static final long DISCONNECT = 100 + PROBE + TICK;
 
+  /** liveness.md, Writes that have already been sent: they wait for TCP's retransmissions. */
+  private static final long RETRANSMISSIONS = 100 + 1_600 + TICK;
+
+  /** liveness.md: how many round trips the wait for retransmissions grows by. */
+  private static final int RETRANSMISSION_ROUND_TRIPS = 8;
+
   /** when-a-member-fails.md, Watches and caches: the longest pause between two heartbeats. */
   private static final long HEARTBEAT = 1_100 + TICK;
 
@@ -268,7 +274,10 @@ final class ManualTimes {
 
   private long ofWrite(LoggedFault fault) {
     return switch (fault.effect()) {
-      case SILENT -> DISCONNECT + BACKOFF;
+      case SILENT ->
+          client.isExactlyOnce()
+              ? DISCONNECT + BACKOFF
+              : RETRANSMISSIONS + RETRANSMISSION_ROUND_TRIPS * client.distance();
       case ISOLATED -> client.writesToLeader() ? STUCK_READ : ETCD_TIMEOUT;
       case HUNG -> STUCK_READ;
       case ELECTION -> client.mayNotKnowStatus() ? ETCD_TIMEOUT : LOST_WRITE;

@@ -54,6 +54,7 @@ public final class ConsensusModel {
   private Runnable onElection = () -> {};
   private ClusterOrigin origin;
   private boolean wasMemberReplaced;
+  private boolean isTransferring;
   private StoreCopy committed;
   private @Nullable SimulatedMember leader;
   private long term = FIRST_TERM;
@@ -178,8 +179,11 @@ public final class ConsensusModel {
     }
   }
 
-  /** Makes up for the heartbeats that have waited while a throttled member did not run. */
-  void deliverHeartbeats() {
+  /**
+   * Lets the members hear from the leader now, instead of at the next regular heartbeat. A new
+   * leader announces itself like that, and a throttled member reads its queued heartbeats.
+   */
+  public void deliverHeartbeats() {
     members.stream()
         .filter(this::isInQuorum)
         .forEach(member -> member.heardFrom(Objects.requireNonNull(leader), term));
@@ -201,10 +205,17 @@ public final class ConsensusModel {
     }
   }
 
+  /** Has the leader drop all proposals until the next election, without telling their senders. */
+  void beginTransfer() {
+    loop.note(leader, "transfers its leadership");
+    isTransferring = true;
+  }
+
   /** Makes {@code member} the leader. It has a part of what the last one has accepted. */
   public void elect(SimulatedMember member) {
     uncommitted.subList(loop.random().nextInt(uncommitted.size() + 1), uncommitted.size()).clear();
     leader = member;
+    isTransferring = false;
     term++;
     loop.note(member, "leads in term", term);
     committed.leases.becomeLeader(ELECTION_TIMEOUT);
@@ -212,9 +223,9 @@ public final class ConsensusModel {
     onElection.run();
   }
 
-  /** Takes a proposal at a member, and returns false if that does not lead. */
+  /** Takes a proposal at a member, and returns false if that member does not accept it. */
   boolean accept(SimulatedMember member, LogProposal proposal) {
-    if (!member.equals(leader)) {
+    if (!member.equals(leader) || isTransferring) {
       return false;
     }
     uncommitted.add(new Accepted(proposal, loop.now() + setup.peerRoundTrip().toNanos()));

@@ -58,7 +58,10 @@ public final class SimulatedMember {
   private final MemberLoad load;
   private final Set<Runnable> onKill = new LinkedHashSet<>();
 
+  private final Set<Runnable> onStop = new LinkedHashSet<>();
+
   private Life life = Life.RUNNING;
+  private boolean isStopping;
   private boolean isIsolated;
   private boolean isDefragmenting;
   private boolean isListed = true;
@@ -103,6 +106,7 @@ public final class SimulatedMember {
     if (life != Life.DEAD) {
       loop.note(this, "is killed");
       life = Life.DEAD;
+      isStopping = false;
       leader = null;
       consensus.resigned(this);
       reads.clear();
@@ -111,6 +115,22 @@ public final class SimulatedMember {
       List.copyOf(onKill).forEach(Runnable::run);
       loop.wake();
     }
+  }
+
+  /**
+   * Begins a {@link GracefulStop}, at whose end this member is dead.
+   *
+   * @param otherClients how long clients outside the simulation keep their connections open
+   */
+  public void stop(Duration otherClients) {
+    loop.note(this, "shuts down");
+    isStopping = true;
+    new GracefulStop(loop, consensus, this).start(otherClients);
+  }
+
+  /** Returns whether this member accepts new connections. */
+  public boolean isListening() {
+    return !isDead() && !isStopping;
   }
 
   /** Kills this member, and takes it off the member list. The quorum stays what it was. */
@@ -288,6 +308,11 @@ public final class SimulatedMember {
   /** Returns the actions that run when this member is killed, for connections to add theirs. */
   public Set<Runnable> onKill() {
     return onKill;
+  }
+
+  /** Returns the actions that send GOAWAY at a graceful stop, one for each open connection. */
+  public Set<Runnable> onStop() {
+    return onStop;
   }
 
   /** Runs {@code task} as soon as this member is not frozen, unless it is dead by then. */

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,8 @@ public final class NetworkLink {
   final ClientTracers tracers;
   private final String name;
   private final Set<SimulatedSocket> sockets = new LinkedHashSet<>();
+  private final Set<SocketAddress> goneAway = new HashSet<>();
+  private final PacketLoss packetLoss;
   private @Nullable RetryingProxy proxy;
   private Duration oneWay = Duration.ZERO;
   private long bytesPerSecond = Long.MAX_VALUE;
@@ -51,11 +54,12 @@ public final class NetworkLink {
     this.member = member;
     this.isClientPaused = isClientPaused;
     this.name = client + "-" + member;
+    this.packetLoss = new PacketLoss(loop, name);
   }
 
   /** Returns the address for one connection. Nothing listens there if the member is dead. */
   public SocketAddress accept() {
-    if (member.isDead()) {
+    if (!member.isListening()) {
       refusals++;
       return new InProcessSocketAddress(member + ", which is down");
     }
@@ -113,7 +117,12 @@ public final class NetworkLink {
     onTransfer.accept(time);
   }
 
-  /** Holds all data back in both directions, as a firewall does that drops packets. */
+  /** Returns the controls for dropping packets, which TCP then retransmits with a backoff. */
+  public PacketLoss packetLoss() {
+    return packetLoss;
+  }
+
+  /** Holds all data back in both directions, and delivers it as soon as the link is healed. */
   public void block() {
     loop.note(this, "is blocked");
     isBlocked = true;
@@ -149,6 +158,15 @@ public final class NetworkLink {
   /** Asks the client to leave all connections, as a member does that shuts down in order. */
   public void goAway() {
     sockets.forEach(SimulatedSocket::goAway);
+  }
+
+  /** Returns whether the connection with this address has received GOAWAY. */
+  public boolean hasSentGoAway(SocketAddress address) {
+    return goneAway.contains(address);
+  }
+
+  void sentGoAway(SocketAddress address) {
+    goneAway.add(address);
   }
 
   /** Ends the faults of this link. */

@@ -67,7 +67,9 @@ final class SimulatedSocket extends HandlerRegistry {
   private final Lane toClient;
   private final Set<Exchange> open = new LinkedHashSet<>(); // for the client
   private final Map<Lane, Long> busyUntil = new HashMap<>(); // by direction
+  private final Map<Lane, Long> retransmittedAt = new HashMap<>(); // by direction
   private final Runnable onKill = this::memberKilled;
+  private final Runnable onStop = this::goAway;
   private @Nullable SocketServer server; // null for the connection of a balancer
   private Status refusal = Status.UNAVAILABLE; // with which a proxy ends calls if this breaks
   private boolean isCut;
@@ -84,6 +86,8 @@ final class SimulatedSocket extends HandlerRegistry {
         new Lane(
             loop, link + " down", () -> link.isBlocked() || link.isClientPaused.getAsBoolean());
     link.member.onKill().add(onKill);
+    link.member.onStop().add(onStop);
+    retransmittedAt.put(toMember, link.packetLoss().establishedAt());
     loop.note(link, "connects");
   }
 
@@ -108,6 +112,7 @@ final class SimulatedSocket extends HandlerRegistry {
   /** Handles that the client or the balancer has closed the connection. */
   void closed() {
     link.member.onKill().remove(onKill);
+    link.member.onStop().remove(onStop);
     link.closed(this);
   }
 
@@ -141,9 +146,15 @@ final class SimulatedSocket extends HandlerRegistry {
 
   /** Sends GOAWAY. A proxy does not pass that on. */
   void goAway() {
-    if (server != null) {
+    SocketServer listening = server;
+    if (listening != null) {
       loop.note(link, "sends GOAWAY");
-      toClient.send(latency(), server::stopListening);
+      toClient.send(
+          latency(),
+          () -> {
+            link.sentGoAway(listening.address());
+            listening.stopListening();
+          });
     }
   }
 
@@ -214,10 +225,23 @@ final class SimulatedSocket extends HandlerRegistry {
     if (!isCut) {
       Duration transfer = enqueue(direction, bytes);
       link.transferring(transfer);
-      latency = latency.plus(transfer);
+      latency = latency.plus(transfer).plus(untilRetransmission(direction));
       direction.send(
           direction == toClient ? latency.plus(link.member.clientDelay()) : latency, arrival);
     }
+  }
+
+  /**
+   * Returns how long lost packets delay a message. If earlier data is already waiting for its
+   * retransmission, the message gets through together with that data.
+   */
+  private Duration untilRetransmission(Lane direction) {
+    long time = retransmittedAt.getOrDefault(direction, 0L);
+    if (time <= loop.now()) {
+      time = link.packetLoss().getsThroughAt(link.oneWay().multipliedBy(2));
+      retransmittedAt.put(direction, time);
+    }
+    return Duration.ofNanos(time - loop.now());
   }
 
   private void holdRequests(Duration time) {
