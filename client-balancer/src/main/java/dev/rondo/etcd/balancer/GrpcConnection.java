@@ -21,7 +21,9 @@ import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.discovery.Discovery;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.dns.DnsClient;
+import dev.rondo.etcd.balancer.dns.DnsOutageLog;
 import dev.rondo.etcd.balancer.dns.HostLookup;
+import dev.rondo.etcd.balancer.dns.KnownHosts;
 import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -83,6 +85,7 @@ final class GrpcConnection
   private final Reachability reachability;
   private final Endpoint.Scheme scheme;
   private final DnsClient dns;
+  private final DnsOutageLog dnsOutages = new DnsOutageLog();
   private final Discovery discovery;
   private final OutageLog outages;
   private final LatestValue<List<KnownMember>> members = new LatestValue<>();
@@ -131,6 +134,7 @@ final class GrpcConnection
                 credentials::bundle,
                 this,
                 new HostLookup(dns),
+                new KnownHosts(scheduler, dnsOutages),
                 this::runBlocking,
                 scheduler,
                 new ProbeCredentials(
@@ -162,7 +166,7 @@ final class GrpcConnection
     this.tokens = user == null ? null : user.source().apply(forLogin, channel::tokenChanged);
     this.calls = GrpcCalls.of(context, settings.calls(), tokens);
     this.discovery =
-        new Discovery(source, dns, calls, this::runBlocking, channel, events::dispatch);
+        new Discovery(source, dns, dnsOutages, calls, this::runBlocking, channel, events::dispatch);
     channel.start();
     discovery.start();
     // skip in simulations, so that the first run equals later runs
@@ -365,6 +369,7 @@ final class GrpcConnection
       return;
     }
     signal();
+    dnsOutages.close();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
     if (tokens != null) {

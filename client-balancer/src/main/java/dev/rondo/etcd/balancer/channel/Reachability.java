@@ -129,9 +129,6 @@ public final class Reachability {
   }
 
   private static String describe(ConnectorStatus status) {
-    String state = status.state() == State.CONNECTED ? "connected" : "still connecting";
-    return status.endpoint()
-        + ": "
-        + status.description().map(EndpointFailure::reason).orElse(state);
+    return status.endpoint() + ": " + status.reason();
   }
 }

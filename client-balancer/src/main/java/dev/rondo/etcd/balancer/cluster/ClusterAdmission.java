@@ -38,6 +38,9 @@ import org.slf4j.Logger;
  *       not reached the old cluster.
  * </ul>
  *
+ * <p>A member that the client has reached without a current answer from DNS takes no part in these
+ * decisions; see {@link #checkAtLastKnownAddress}.
+ *
  * <p>Runs in gRPC's synchronization context.
  */
 public final class ClusterAdmission {
@@ -64,7 +67,8 @@ public final class ClusterAdmission {
 
     /**
      * Returns the mismatch if the endpoint is disconnected because its last connection attempt
-     * reached a member of another cluster. Otherwise returns empty.
+     * reached a member of another cluster, at a current address of the host. Otherwise returns
+     * empty.
      */
     Optional<ClusterIdMismatchException> rejection();
 
@@ -166,6 +170,24 @@ public final class ClusterAdmission {
       applicants.add(new Applicant(endpoint, report, verdict));
       count();
     }
+  }
+
+  /**
+   * Decides whether the client may use a member at a last known address of the endpoint's host. The
+   * address may have been reassigned, so another cluster ID there is no evidence of a restore. The
+   * member is rejected unless it belongs to the chosen cluster, whatever the settings allow.
+   *
+   * @return null if the member is admitted, and otherwise the reason for the rejection
+   */
+  public @Nullable Status checkAtLastKnownAddress(Endpoint endpoint, MemberReport report) {
+    if (cluster.isChosen() && report.clusterId() == cluster.id()) {
+      return admit(endpoint, report, /* isAlone= */ false);
+    }
+    String why =
+        "but this client uses cluster "
+            + Long.toHexString(cluster.id())
+            + "; the last known address of the host may have been reassigned";
+    return mismatch(new ClusterIdMismatchException(report, why, /* isAtLastKnownAddress= */ true));
   }
 
   /**
@@ -369,9 +391,13 @@ public final class ClusterAdmission {
   }
 
   private static Status mismatch(MemberReport report, String why) {
+    return mismatch(new ClusterIdMismatchException(report, why, /* isAtLastKnownAddress= */ false));
+  }
+
+  private static Status mismatch(ClusterIdMismatchException cause) {
     return Status.FAILED_PRECONDITION
         .withDescription(Code.CLUSTER_ID_MISMATCH.text())
-        .withCause(new ClusterIdMismatchException(report, why));
+        .withCause(cause);
   }
 
   private void choose(long clusterId) {

@@ -11,6 +11,7 @@ public final class ClusterIdMismatchException extends IllegalStateException {
 
   private final long clusterId;
   private final long memberId;
+  private final boolean isAtLastKnownAddress;
 
   /**
    * Creates an exception.
@@ -18,11 +19,19 @@ public final class ClusterIdMismatchException extends IllegalStateException {
    * @param report what the rejected member has reported
    * @param why the clause that completes the message, such as "but the other endpoints lead to a
    *     different cluster"
+   * @param isAtLastKnownAddress whether the client has reached the member at a last known address
+   *     of the host, without a current answer from DNS
    */
-  ClusterIdMismatchException(MemberReport report, String why) {
+  ClusterIdMismatchException(MemberReport report, String why, boolean isAtLastKnownAddress) {
     super("a member of cluster " + Long.toHexString(report.clusterId()) + " answers there, " + why);
     this.clusterId = report.clusterId();
     this.memberId = report.memberId();
+    this.isAtLastKnownAddress = isAtLastKnownAddress;
+  }
+
+  /** Returns true if the endpoint's host may have moved, so that it may not lead to this member. */
+  public boolean isAtLastKnownAddress() {
+    return isAtLastKnownAddress;
   }
 
   /** Returns the ID of the rejected member, or 0 if the member has not reported it. */

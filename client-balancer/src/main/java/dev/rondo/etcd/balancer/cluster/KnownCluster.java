@@ -183,7 +183,7 @@ public final class KnownCluster {
    * Returns whether the client has chosen its cluster. Returns false at startup, and again after
    * the application has replaced all endpoints, until the next choice is made.
    */
-  synchronized boolean isChosen() {
+  public synchronized boolean isChosen() {
     return isChosen;
   }
 

@@ -49,6 +49,11 @@ final class AddressAttempt {
       Status.UNAVAILABLE.withDescription(
           "reconnecting to verify the server's certificate against the SRV domain");
 
+  private static final ConnectFailure UNIDENTIFIED =
+      ConnectFailure.of(
+          FailureKind.OTHER,
+          "the server at the last known address of the host does not report its cluster ID");
+
   private enum Phase {
     CONNECTING,
     /** The connection is established, but the member has not been identified and accepted yet. */
@@ -204,6 +209,8 @@ final class AddressAttempt {
     } else if (FailureReason.code(status).isTransient()) {
       // Retry instead of using the member unidentified, because it may belong to another cluster.
       context.timers().schedule(this::probe, PROBE_RETRY_DELAY);
+    } else if (owner.usesLastKnownAddresses()) {
+      reject(UNIDENTIFIED);
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }
@@ -215,10 +222,28 @@ final class AddressAttempt {
           if (mismatch == null) {
             succeed(report, probeTime);
           } else {
-            fail(ConnectFailure.of(mismatch));
+            reject(ConnectFailure.of(mismatch));
           }
         };
-    context.admission().check(pool.endpoint(), report, isAlone, verdict);
+    if (!owner.usesLastKnownAddresses()) {
+      context.admission().check(pool.endpoint(), report, isAlone, verdict);
+    } else if (report.clusterId() == 0) {
+      reject(UNIDENTIFIED);
+    } else {
+      verdict.accept(context.admission().checkAtLastKnownAddress(pool.endpoint(), report));
+    }
+  }
+
+  /**
+   * Fails the attempt because of the server's identity. The endpoint does not return to this
+   * address without a current answer from DNS, because only then can a new cluster ID be accepted.
+   * The search for further members keeps the address, which may be a load balancer that is in use.
+   */
+  private void reject(ConnectFailure why) {
+    if (isAlone && !isOver()) {
+      context.channel().host(pool.endpoint()).forget(address);
+    }
+    fail(why);
   }
 
   private void succeed(@Nullable MemberReport report, Duration probeTime) {

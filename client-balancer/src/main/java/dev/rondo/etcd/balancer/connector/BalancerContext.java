@@ -47,6 +47,16 @@ public record BalancerContext(
     return channel.scheduler();
   }
 
+  /**
+   * Returns whether the client may connect to a host's last known addresses while DNS is slow or
+   * failing. Such an address may have been reassigned, so the client must be able to check the
+   * server there by its cluster ID. An HTTP proxy cannot be checked: it receives the proxy password
+   * first, and any proxy can relay the right cluster ID. May be called on any thread.
+   */
+  boolean mayUseLastKnownAddresses() {
+    return channel.settings().proxy() == null && cluster.isChosen();
+  }
+
   /** Returns whether the client is connected to this member through any endpoint. */
   boolean isConnectedTo(long memberId) {
     return members.get().anyMatch(member -> member.key().memberId() == memberId);

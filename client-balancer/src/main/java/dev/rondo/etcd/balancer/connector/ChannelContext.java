@@ -2,15 +2,18 @@ package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
+import dev.rondo.etcd.balancer.dns.KnownHost;
+import dev.rondo.etcd.balancer.dns.KnownHosts;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
+import dev.rondo.etcd.balancer.transport.HttpProxy;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -23,6 +26,7 @@ import java.util.function.Supplier;
  *     authority of each endpoint
  * @param listener is notified of status changes and events
  * @param hosts resolves host names
+ * @param knownHosts remembers the addresses of the hosts
  * @param blockingExecutor runs tasks that block, such as host lookups
  * @param scheduler provides the clock and the timers, for example for probes
  * @param probeCredentials provides the user's token for probes
@@ -35,6 +39,7 @@ public record ChannelContext(
     Supplier<CredentialBundle> credentials,
     ChannelListener listener,
     HostLookup hosts,
+    KnownHosts knownHosts,
     Executor blockingExecutor,
     Scheduler scheduler,
     ProbeCredentials probeCredentials,
@@ -44,13 +49,42 @@ public record ChannelContext(
     blockingExecutor = task -> given.execute(() -> ContextClassLoaderGuard.start(task));
   }
 
-  /**
-   * Resolves the endpoint's host. Returns at least one address, in the order in which the addresses
-   * should be tried. May block.
-   */
-  List<SocketAddress> addresses(Endpoint endpoint) throws UnknownHostException {
+  /** Returns the server to which the client opens sockets: the HTTP proxy, or else the endpoint. */
+  Endpoint peer(Endpoint endpoint) {
+    HttpProxy proxy = settings.proxy();
+    return proxy == null ? endpoint : proxy.address();
+  }
+
+  /** Returns the object that looks up the endpoint's {@link #peer}. */
+  KnownHost host(Endpoint endpoint) {
+    return knownHosts.get(peer(endpoint), this::resolve);
+  }
+
+  private void resolve(Endpoint peer, CompletableFuture<List<SocketAddress>> result) {
     Environment simulated = settings.environment();
-    return simulated == null ? hosts.addresses(endpoint) : simulated.lookUp(endpoint);
+    if (simulated != null) {
+      var unused =
+          simulated
+              .lookUp(peer)
+              .handle(
+                  (found, failure) ->
+                      failure == null
+                          ? result.complete(found)
+                          : result.completeExceptionally(failure));
+    } else if (HostLookup.mayBlock(peer)) {
+      new BackgroundLookup(this, peer, result).start();
+    } else {
+      resolveNow(peer, result);
+    }
+  }
+
+  /** Resolves a host on the calling thread, and completes {@code result}. May block. */
+  void resolveNow(Endpoint peer, CompletableFuture<List<SocketAddress>> result) {
+    try {
+      result.complete(hosts.addresses(peer));
+    } catch (Throwable e) { // including an OutOfMemoryError: the connector retries
+      result.completeExceptionally(e);
+    }
   }
 
   /**

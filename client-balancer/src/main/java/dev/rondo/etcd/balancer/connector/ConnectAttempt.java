@@ -1,16 +1,12 @@
 package dev.rondo.etcd.balancer.connector;
 
-import dev.rondo.etcd.balancer.dns.HostLookup;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.search.AddressRotation;
-import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import io.grpc.Status;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * for each address. These attempts overlap and start a short time apart, so that an unreachable
  * address does not hold up the others (as in RFC 8305, "Happy Eyeballs").
  *
+ * <p>If DNS is slow or failing, the attempt tries the host's last known addresses; see {@link
+ * AttemptLookup}. If the answer arrives during the attempt, it replaces those addresses.
+ *
  * <p>If the host has only one address and the server there does not respond, further connections to
  * that address may be opened in the same staggered way. The address may belong to a load balancer
  * that has routed the first connection to a frozen member.
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * attempt. The first connection is used, but only this attempt's own failure is reported.
  *
  * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
- * or the failure. Runs in gRPC's synchronization context, except for the host lookup.
+ * or the failure. Runs in gRPC's synchronization context.
  */
 final class ConnectAttempt {
   /** The delay before the next address is tried in parallel. */
@@ -51,21 +50,14 @@ final class ConnectAttempt {
    */
   private static final int MAX_PER_ADDRESS = 6;
 
-  /**
-   * How often the attempt checks that its host lookup is still running. Even on a busy machine, the
-   * lookup gets a thread in much less time than this.
-   */
-  private static final Duration LOOKUP_CHECK_INTERVAL = Duration.ofSeconds(3);
-
   static final ConnectFailure NOTHING_TO_TRY =
       ConnectFailure.of(FailureKind.OTHER, "all addresses of the host have already been tried");
 
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");
 
-  private static final ConnectFailure LOOKUP_LOST =
-      ConnectFailure.of(
-          FailureKind.OTHER, "this process has no thread or no memory to look up the host");
+  private static final Status MOVED =
+      Status.UNAVAILABLE.withDescription("DNS no longer lists this address for the host");
 
   /** The purpose of an attempt, which determines the addresses that it tries. */
   enum ConnectGoal {
@@ -91,17 +83,17 @@ final class ConnectAttempt {
   private final EndpointPool pool;
   private final ConnectGoal goal;
   private final Owner owner;
-  private final Endpoint peer; // the endpoint, or the HTTP proxy if there is one
+  private final AttemptLookup lookup;
+  private final int maxRepeats;
   private final BalancerContext context;
   private final @Nullable HttpProxy proxy;
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
   private final List<AddressAttempt> tried = new ArrayList<>(); // the attempts in flight
-  private @Nullable Timer next; // checks the lookup, or tries the next address
+  private @Nullable Timer next; // tries the next address
   private @Nullable ConnectFailure failure; // the most informative failure so far
   private int repeats; // how many extra connections may be opened if the only address hangs
   private @Nullable SpareAttempts spares;
   private boolean isOver;
-  private volatile boolean isLookingUp;
 
   /**
    * Creates an attempt without starting it.
@@ -110,12 +102,14 @@ final class ConnectAttempt {
    */
   ConnectAttempt(EndpointPool pool, ConnectGoal goal, Owner owner, int maxPerAddress) {
     this.owner = owner;
-    this.repeats = Math.min(maxPerAddress, MAX_PER_ADDRESS) - 1;
+    this.maxRepeats = Math.min(maxPerAddress, MAX_PER_ADDRESS) - 1;
     this.pool = pool;
     this.goal = goal;
     this.context = pool.context();
     this.proxy = context.channel().settings().proxy();
-    this.peer = proxy == null ? pool.endpoint() : proxy.address();
+    this.lookup =
+        new AttemptLookup(
+            context, pool.endpoint(), goal != ConnectGoal.NEW_ADDRESS, this::connect, this::fail);
   }
 
   /** Makes this attempt start {@link SpareAttempts}. Must be called before {@link #start}. */
@@ -129,64 +123,57 @@ final class ConnectAttempt {
     if (spares != null) {
       spares.start();
     }
-    if (HostLookup.mayBlock(peer)) {
-      checkLookupLater();
-      context.channel().blockingExecutor().execute(this::lookUp);
-    } else {
-      lookUp();
-    }
+    lookup.start();
   }
 
-  /**
-   * Fails the attempt if the host lookup has not started, or has ended without delivering a result,
-   * which can happen if the heap is full. A lookup that is still running is not timed out here.
-   */
-  private void checkLookup() {
-    if (isLookingUp) {
-      checkLookupLater();
-    } else {
-      fail(LOOKUP_LOST);
-    }
+  /** Returns whether the addresses that are being tried lack a current answer from DNS. */
+  boolean usesLastKnownAddresses() {
+    return !lookup.isAnswered();
   }
 
-  private void checkLookupLater() {
-    next = context.timers().schedule(this::checkLookup, LOOKUP_CHECK_INTERVAL);
+  /** Returns whether the host lookup is still running, or was when the attempt ended. */
+  boolean isLookupPending() {
+    return lookup.isPending();
   }
 
-  private void lookUp() {
-    isLookingUp = true;
-    try {
-      List<SocketAddress> found = context.channel().addresses(peer);
-      context.synchronization().execute(() -> connect(found));
-    } catch (UnknownHostException e) {
-      lookupFailed(
-          Status.UNAVAILABLE.withDescription("cannot resolve host " + peer.host()).withCause(e));
-    } catch (LinkageError e) {
-      lookupFailed(FailureReason.incompatibleLibrary(e));
-    } catch (Throwable e) { // such as an OutOfMemoryError: the connector retries
-      lookupFailed(Status.UNAVAILABLE.withCause(e));
-    } finally {
-      isLookingUp = false;
-    }
-  }
-
+  /** Tries these addresses, in place of any addresses that the lookup has provided before. */
   private void connect(List<SocketAddress> addresses) {
-    if (isOver) {
-      return;
-    }
+    keepOnly(addresses);
     AddressRotation rotation = pool.addresses();
     rotation.update(addresses);
     if (goal == ConnectGoal.SOLE_CONNECTION) {
-      untried.addAll(addresses);
-    } else if (goal == ConnectGoal.FURTHER_MEMBER || rotation.hasUntried()) {
+      untried.addAll(addresses.stream().filter(address -> !isInProgress(address)).toList());
+    } else if (tried.isEmpty() && (goal == ConnectGoal.FURTHER_MEMBER || rotation.hasUntried())) {
       untried.add(rotation.next());
     }
-    repeats = untried.size() == 1 ? repeats : 0;
-    if (untried.isEmpty()) {
-      fail(NOTHING_TO_TRY);
-    } else {
-      tryNext();
+    if (addresses.size() > 1) {
+      repeats = 0;
+    } else if (tried.isEmpty()) {
+      repeats = maxRepeats;
     }
+    if (!untried.isEmpty()) {
+      tryNext();
+    } else if (tried.isEmpty()) {
+      fail(NOTHING_TO_TRY);
+    }
+  }
+
+  /** Abandons all other addresses, and forgets the failures so far. */
+  private void keepOnly(List<SocketAddress> addresses) {
+    Timer.stop(next);
+    failure = null;
+    untried.retainAll(addresses);
+    for (AddressAttempt attempt : List.copyOf(tried)) {
+      if (!addresses.contains(attempt.address())) {
+        tried.remove(attempt);
+        attempt.cancel(MOVED);
+      }
+    }
+  }
+
+  private boolean isInProgress(SocketAddress address) {
+    return untried.contains(address)
+        || tried.stream().anyMatch(attempt -> attempt.address().equals(address));
   }
 
   private void tryNext() {
@@ -250,10 +237,6 @@ final class ConnectAttempt {
     }
   }
 
-  private void lookupFailed(Status why) {
-    context.synchronization().execute(() -> fail(ConnectFailure.of(why)));
-  }
-
   private void fail(ConnectFailure why) {
     if (!isOver) {
       cancel(why.status());
@@ -264,6 +247,7 @@ final class ConnectAttempt {
   /** Cancels the attempt without notifying its owner. */
   void cancel(Status why) {
     isOver = true;
+    lookup.cancel();
     Timer.stop(next);
     tried.forEach(attempt -> attempt.cancel(why));
     tried.clear();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.connector;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.transport.FailureReason;
@@ -45,6 +46,16 @@ public record ConnectFailure(FailureKind kind, Status status) {
   ConnectFailure through(HttpProxy proxy) {
     return new ConnectFailure(
         kind == FailureKind.REFUSED ? FailureKind.PROXY_DOWN : kind, proxy.explain(status));
+  }
+
+  /**
+   * Returns this failure with {@code note} after its reason. The cause becomes part of the text, so
+   * a failure that has a specific error code is returned unchanged.
+   */
+  ConnectFailure withNote(Endpoint endpoint, String note) {
+    return describe(endpoint).code() == Code.UNAVAILABLE
+        ? of(kind, FailureReason.of(status) + "; " + note)
+        : this;
   }
 
   /** Converts this failure to the public type that applications see. */

@@ -20,6 +20,7 @@ import java.util.Optional;
  *     connection attempt
  * @param description {@code lastFailure} in the form that applications see
  * @param members the connected members, with the oldest connection first
+ * @param dnsProblem says that DNS is slow or failing for the endpoint's host, if that is the case
  */
 public record ConnectorStatus(
     Endpoint endpoint,
@@ -27,7 +28,32 @@ public record ConnectorStatus(
     Instant since,
     Optional<ConnectFailure> lastFailure,
     Optional<EndpointFailure> description,
-    List<ConnectedMember> members) {
+    List<ConnectedMember> members,
+    Optional<String> dnsProblem) {
+  /** Returns this status with a DNS problem, which is also added to the latest failure. */
+  ConnectorStatus withDnsProblem(String problem) {
+    return new ConnectorStatus(
+        endpoint,
+        state,
+        since,
+        lastFailure.map(why -> why.withNote(endpoint, problem)),
+        description.map(
+            why -> new EndpointFailure(why.code(), why.reason() + "; " + problem, why.cause())),
+        members,
+        Optional.of(problem));
+  }
+
+  /** Describes the latest failure, or the state if there is no failure. */
+  public String reason() {
+    return description
+        .map(EndpointFailure::reason)
+        .orElseGet(() -> withDnsNote(state == State.CONNECTED ? "connected" : "still connecting"));
+  }
+
+  private String withDnsNote(String text) {
+    return dnsProblem.map(problem -> text + "; " + problem).orElse(text);
+  }
+
   /**
    * Converts this snapshot to the public type that applications see.
    *
@@ -49,10 +75,7 @@ public record ConnectorStatus(
         named.filter(ReachedMember::isLeader).isPresent(),
         health.flatMap(MemberHealth::slowBy),
         verdict,
-        health
-            .map(known -> known.reason(verdict))
-            .or(() -> description.map(EndpointFailure::reason))
-            .orElse("still connecting"),
+        health.map(known -> withDnsNote(known.reason(verdict))).orElseGet(this::reason),
         members.stream().flatMap(member -> member.status(leader).stream()).toList(),
         health.filter(MemberHealth::isBalancer).isPresent());
   }

@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.connector.ConnectorPhase.ReconnectBackoff;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Replacing;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Resting;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
+import dev.rondo.etcd.balancer.dns.KnownHost;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -25,6 +26,7 @@ import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +75,8 @@ public final class EndpointConnector
   private final EndpointPool pool;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
+  private final KnownHost host;
+  private final Runnable onLateAnswer;
 
   private ConnectorPhase phase = Resting.NEW;
   private @Nullable ConnectFailure lastFailure; // cleared when an attempt succeeds
@@ -98,7 +102,11 @@ public final class EndpointConnector
             scheduler.now(),
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
+    this.host = channel.host(endpoint);
+    this.onLateAnswer = () -> context.synchronization().execute(this::tryNewAddresses);
+    host.addUser(onLateAnswer);
   }
 
   @Override
@@ -107,7 +115,26 @@ public final class EndpointConnector
   }
 
   public ConnectorStatus connectorStatus() {
-    return connectorStatus;
+    return host.problem().map(this::statusWith).orElse(connectorStatus);
+  }
+
+  private ConnectorStatus statusWith(String dnsProblem) {
+    boolean fallsBack = context.mayUseLastKnownAddresses() && !host.addresses().isEmpty();
+    return connectorStatus.withDnsProblem(
+        fallsBack ? dnsProblem + ", so the client uses the last known addresses" : dnsProblem);
+  }
+
+  /**
+   * Handles an answer from DNS that has arrived after its attempt had ended. Working connections
+   * are kept, and {@code MemberSearch} tries the new addresses if a member is missing.
+   */
+  private void tryNewAddresses() {
+    List<SocketAddress> addresses = host.addresses();
+    if (phase != Resting.CLOSED && !addresses.isEmpty()) {
+      pool.addresses().update(addresses);
+      retryNow();
+      context.onChange().run();
+    }
   }
 
   public EndpointPool pool() {
@@ -141,6 +168,7 @@ public final class EndpointConnector
     return !isConnected()
             && lastFailure != null
             && lastFailure.status().getCause() instanceof ClusterIdMismatchException mismatch
+            && !mismatch.isAtLastKnownAddress()
         ? Optional.of(mismatch)
         : Optional.empty();
   }
@@ -243,7 +271,12 @@ public final class EndpointConnector
       connect();
       return;
     }
-    context.admission().attemptEnded(endpoint);
+    // While the lookup is pending, the host may still lead to the client's cluster at a new
+    // address.
+    ConnectAttempt attempt = phase.attempt();
+    if (attempt == null || !attempt.isLookupPending()) {
+      context.admission().attemptEnded(endpoint);
+    }
     ConnectFailure why =
         new ConnectFailure(reason.kind(), credentials.explain(reason.status(), scheduler.now()));
     if (isConnected()) {
@@ -365,6 +398,7 @@ public final class EndpointConnector
    * but streams are evicted.
    */
   public void close() {
+    host.removeUser(onLateAnswer);
     stopTrying(REMOVED);
     List<ConnectedMember> last = pool.clear(REMOVED);
     leavePhase();
@@ -395,7 +429,8 @@ public final class EndpointConnector
             state == before.state() ? before.since() : scheduler.now(),
             failure,
             failure.map(why -> why.describe(endpoint)),
-            pool.members());
+            pool.members(),
+            Optional.empty());
   }
 
   private State state() {

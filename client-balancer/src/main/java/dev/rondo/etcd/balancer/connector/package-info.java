@@ -3,9 +3,9 @@
  * the endpoint leads to. This package is internal.
  *
  * <p>Start with {@code EndpointConnector}, which decides when to connect to an endpoint. A {@code
- * ConnectAttempt} resolves the host, and starts an {@code AddressAttempt} for each address. The
- * resulting connection goes into the endpoint's {@code EndpointPool}, which holds the connected
- * members.
+ * ConnectAttempt} gets the host's addresses from an {@code AttemptLookup}, and starts an {@code
+ * AddressAttempt} for each address. The resulting connection goes into the endpoint's {@code
+ * EndpointPool}, which holds the connected members.
  *
  * <ul>
  *   <li>Where does the advice in a connection error come from? A {@code ConnectFailure} describes

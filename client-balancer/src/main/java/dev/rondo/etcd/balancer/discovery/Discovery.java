@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.cluster.EndpointOrigins;
 import dev.rondo.etcd.balancer.dns.DnsClient;
 import dev.rondo.etcd.balancer.dns.DnsException;
+import dev.rondo.etcd.balancer.dns.DnsOutageLog;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
@@ -47,6 +48,7 @@ public final class Discovery {
   private static final Duration INTERVAL_WHILE_DISCONNECTED = Duration.ofSeconds(5);
   private static final Duration INTERVAL_WITHOUT_ENDPOINTS = Duration.ofSeconds(1);
 
+  private final DnsOutageLog dnsOutages;
   private final Calls calls;
   private final Scheduler scheduler;
   private final Executor lookups;
@@ -77,10 +79,12 @@ public final class Discovery {
   public Discovery(
       EndpointSource source,
       DnsClient dns,
+      DnsOutageLog dnsOutages,
       Calls calls,
       Executor lookups,
       EndpointChannel channel,
       Consumer<ConnectionEvent> events) {
+    this.dnsOutages = dnsOutages;
     this.calls = calls;
     this.scheduler = calls.scheduler();
     this.groups = new ActiveEndpointGroups(scheduler.nanoTime());
@@ -135,6 +139,7 @@ public final class Discovery {
   public synchronized void stop() {
     channel.cluster().setDiscovered(null);
     isStopped = true;
+    dnsOutages.remove(this);
     Timer.stop(timer);
     pendingMemberList.cancel(false);
   }
@@ -178,6 +183,7 @@ public final class Discovery {
           try {
             SrvLookup.SrvAnswer srvAnswer = lookup.resolve();
             dnsFailure = "";
+            dnsOutages.answered(this);
             onScheduler(() -> endpointsFound(srvAnswer.groups()));
             next.complete(srvAnswer.ttl());
           } catch (LinkageError e) {
@@ -187,12 +193,20 @@ public final class Discovery {
           } catch (DnsException | RuntimeException e) {
             String reason = srv.service() + ": " + e.getMessage();
             dnsFailure = reason;
+            logOutage(srv, String.valueOf(e.getMessage()));
             onScheduler(() -> reportFailure(DNS, reason));
             next.complete(
                 hasEndpoints() ? INTERVAL_WHILE_DISCONNECTED : INTERVAL_WITHOUT_ENDPOINTS);
           }
         });
     return next;
+  }
+
+  /** Logs that the client keeps the endpoints from an earlier answer, if there was one. */
+  private synchronized void logOutage(EndpointSource.Srv srv, String reason) {
+    if (!isStopped && hasEndpoints()) {
+      dnsOutages.failed(this, srv.service(), reason);
+    }
   }
 
   private boolean hasEndpoints() {

@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.resolver.dns.DnsErrorCauseException;
+import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,6 +50,18 @@ public final class HostLookup {
             dns ->
                 dns.getCause() instanceof DnsErrorCauseException error
                     && error.getCode().equals(DnsResponseCode.NXDOMAIN));
+  }
+
+  /** Describes in a few words how DNS has failed. The text is the same for similar failures. */
+  static String dnsFailure(UnknownHostException failure) {
+    for (Throwable dns : failure.getSuppressed()) {
+      if (dns.getCause() instanceof DnsErrorCauseException error) {
+        return "the DNS server answered " + error.getCode();
+      } else if (dns.getCause() instanceof DnsException || DnsNameResolver.isTimeoutError(dns)) {
+        return "no answer";
+      }
+    }
+    return "the lookup returned no address";
   }
 
   /** Returns at least one address, in the order in which they should be tried. */

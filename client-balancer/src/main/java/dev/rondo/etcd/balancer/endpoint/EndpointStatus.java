@@ -31,8 +31,8 @@ import java.util.Optional;
  * @param slowBy how much longer the member takes than the fastest member; empty unless reads avoid
  *     the member because it is slow. Only the policy {@link PickPolicy#QUICKEST} measures this
  * @param verdict the client's current assessment of the member's health
- * @param reason a one-line explanation of the verdict. It is meant for people, and its wording may
- *     change
+ * @param reason a one-line explanation of the verdict, followed by a note if DNS is slow or failing
+ *     for the endpoint's host. It is meant for people, and its wording may change
  * @param members the connected members behind this endpoint, oldest connection first; empty if the
  *     server does not report a member ID, and behind an L7 (gRPC) load balancer
  * @param balancesRequests whether the endpoint is an L7 (gRPC) load balancer, such as nginx or a

@@ -6,6 +6,7 @@ import io.grpc.ManagedChannelBuilder;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Replaces the real clock, threads and sockets, so that the client can run in a simulation. */
 public interface Environment {
@@ -18,9 +19,14 @@ public interface Environment {
    */
   ManagedChannelBuilder<?> newChannel(String target);
 
-  /** Resolves an endpoint to one or more addresses, in place of a DNS lookup. */
-  default List<SocketAddress> lookUp(Endpoint endpoint) {
-    return List.of(InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port()));
+  /**
+   * Resolves an endpoint to one or more addresses, in place of a DNS lookup. Must not block. A slow
+   * DNS server completes the future later, and a failing one completes it with an {@link
+   * java.net.UnknownHostException}. The client starts no other lookup of this endpoint until then.
+   */
+  default CompletableFuture<List<SocketAddress>> lookUp(Endpoint endpoint) {
+    return CompletableFuture.completedFuture(
+        List.of(InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port())));
   }
 
   /**

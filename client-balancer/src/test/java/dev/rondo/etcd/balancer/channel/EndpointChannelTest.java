@@ -13,7 +13,9 @@ import dev.rondo.etcd.balancer.connector.ChannelListener;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.DnsClient;
+import dev.rondo.etcd.balancer.dns.DnsOutageLog;
 import dev.rondo.etcd.balancer.dns.HostLookup;
+import dev.rondo.etcd.balancer.dns.KnownHosts;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -78,6 +80,7 @@ class EndpointChannelTest {
               CredentialBundle::plaintext,
               new Listener(),
               new HostLookup(dns),
+              new KnownHosts(scheduler, new DnsOutageLog()),
               scheduler::executeBlocking,
               scheduler,
               new ProbeCredentials(() -> null, () -> false),

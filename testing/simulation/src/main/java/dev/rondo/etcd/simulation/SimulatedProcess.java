@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** A process of an application, with its connections and its links to the members. */
 public final class SimulatedProcess {
@@ -50,6 +51,7 @@ public final class SimulatedProcess {
   private final SimulatedFront front;
   private final Lane application;
   private SplittableRandom entropy;
+  private Function<Endpoint, CompletableFuture<List<SocketAddress>>> dns;
   private boolean isPaused;
 
   SimulatedProcess(EventLoop loop, String name, List<SimulatedMember> members, Addressing kind) {
@@ -64,6 +66,7 @@ public final class SimulatedProcess {
       links.put(member.endpoint(), link);
     }
     this.front = new SimulatedFront(loop, kind, List.copyOf(links.values()));
+    this.dns = endpoint -> CompletableFuture.completedFuture(front.lookUp(endpoint.host()));
   }
 
   /** Builds a connection of this process to all members, or a client that owns one. */
@@ -86,6 +89,14 @@ public final class SimulatedProcess {
     NetworkLink link = new NetworkLink(loop, name, this::isPaused, order, tracers, member);
     front.route(endpoint, link);
     return link;
+  }
+
+  /**
+   * Replaces the DNS of this process, which by default answers at once with the addresses from the
+   * {@link #front}. See {@link Environment#lookUp} for how to make a lookup slow or fail.
+   */
+  public void setDns(Function<Endpoint, CompletableFuture<List<SocketAddress>>> given) {
+    dns = given;
   }
 
   /** Runs code of the application after this time. It may block, and waits during a pause. */
@@ -177,8 +188,8 @@ public final class SimulatedProcess {
     }
 
     @Override
-    public List<SocketAddress> lookUp(Endpoint endpoint) {
-      return front.lookUp(endpoint.host());
+    public CompletableFuture<List<SocketAddress>> lookUp(Endpoint endpoint) {
+      return dns.apply(endpoint);
     }
 
     @Override
