@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * that address may be opened in the same staggered way. The address may belong to a load balancer
  * that has routed the first connection to a frozen member.
  *
- * <p>If the application has raised the connect timeout, {@link SpareAttempts} run beside this
- * attempt. The first connection is used, but only this attempt's own failure is reported.
+ * <p>If the application has raised the connect timeout, or all of those connections have timed out
+ * in an earlier attempt, {@link SpareAttempts} run beside this attempt. The first connection is
+ * used, but only this attempt's own failure is reported.
  *
  * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
  * or the failure. Runs in gRPC's synchronization context.
@@ -113,10 +115,10 @@ final class ConnectAttempt {
   }
 
   /** Makes this attempt start {@link SpareAttempts}. Must be called before {@link #start}. */
-  void useSpares() {
+  void useSpares(Supplier<Duration> interval) {
     spares =
         new SpareAttempts(
-            context.timers(), () -> new ConnectAttempt(pool, goal, new SpareOwner(), 1));
+            context.timers(), interval, () -> new ConnectAttempt(pool, goal, new SpareOwner(), 1));
   }
 
   void start() {

@@ -23,6 +23,10 @@ public final class AddressRotation {
     tried.retainAll(Set.copyOf(found));
   }
 
+  public boolean hasOneAddress() {
+    return addresses.size() == 1;
+  }
+
   public boolean hasUntried() {
     return untried().isPresent();
   }
