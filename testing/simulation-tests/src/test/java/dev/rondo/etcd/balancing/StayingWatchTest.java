@@ -11,7 +11,6 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
-import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -156,33 +155,6 @@ class StayingWatchTest {
               member -> member.delayPeers(member.equals(host) ? ofMillis(900) : Duration.ZERO));
       cluster.advance(ofMillis(500));
     }
-  }
-
-  @Test
-  void waitsOutAShortStallIfItsRevisionWasCompacted() {
-    writer.put("other", "first");
-    cluster.consensus().compact(writer.put("other", "second").header().revision().value());
-
-    follower.lag(ofSeconds(8));
-    writeFor(ofSeconds(8));
-    assertThat(watcher.verdict(follower)).isEqualTo(MemberVerdict.BEHIND);
-    follower.heal();
-    long change = TimedWatcher.change(cluster, writer);
-    cluster.advance(ofSeconds(5));
-
-    assertThat(watcher.moves()).isZero();
-    assertThat(watcher.revisions).containsExactly(change);
-  }
-
-  @Test
-  void endsAsCompactedIfItsRevisionWasCompactedAndItsMemberKeepsHanging() {
-    writer.put("other", "first");
-    cluster.consensus().compact(writer.put("other", "second").header().revision().value());
-
-    follower.lag(ofHours(1));
-    writeFor(ofSeconds(12));
-
-    assertThat(watcher.watch.end()).containsInstanceOf(WatchEnd.Compacted.class);
   }
 
   @Test

@@ -144,6 +144,36 @@ class RequestBalancerTest {
   }
 
   @Test
+  void aWatchWhoseStreamHangsWhileItCatchesUpFailsOverWithoutAnyFurtherWrite() {
+    Revision past = writer.put("large", "small").header().revision();
+    Revision last = writer.put("large", "x".repeat(100_000)).header().revision();
+    process.links().forEach(link -> link.setLine(Duration.ZERO, 125_000));
+    process.links().forEach(link -> link.setWindow(16_384));
+    Watch watch = kv.watch(KeyRange.key("large"), each -> each.startRevision(past), batch -> {});
+    SimulatedMember hung = watched();
+
+    process.link(hung).block();
+    process.front().offer(cluster.members().stream().filter(each -> !each.equals(hung)).toList());
+
+    assertThat(cluster.runUntil("it has caught up", () -> watch.revision().equals(last)))
+        .isLessThan(ofSeconds(5));
+  }
+
+  @Test
+  void aWatchThatCatchesUpSlowlyOnAHealthyStreamDoesNotFailOver() {
+    Revision past = writer.put("large", "small").header().revision();
+    Revision last = writer.put("large", "x".repeat(1_000_000)).header().revision();
+    process.links().forEach(link -> link.setLine(Duration.ZERO, 125_000));
+    process.links().forEach(link -> link.setWindow(16_384));
+
+    Watch watch = kv.watch(KeyRange.key("large"), each -> each.startRevision(past), batch -> {});
+    cluster.advance(ofSeconds(30));
+
+    assertThat(watch.revision()).isEqualTo(last);
+    assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
+  }
+
+  @Test
   void aWatchWhoseStreamHangsWhileItCatchesUpDoesNotLookCurrent() {
     Revision past = writer.put("large", "small").header().revision();
     Revision last = writer.put("large", "x".repeat(1_000_000)).header().revision();

@@ -66,8 +66,7 @@ enum ShortFault {
 
   /** Drops packets for 0.1 to 10 s, and returns once TCP has delivered what they carried. */
   private static void dropPackets(ShortFaultRun run, List<SimulatedMember> members) {
-    Duration length =
-        run.loop.chance(0.5) ? run.loop.millis(100, 10_000) : run.loop.millis(2_000, 10_000);
+    Duration length = run.loop.millis(run.loop.chance(0.5) ? 100 : 2_000, 10_000);
     Duration longer = length.plus(ComparedCalls.TIMING_MARGIN);
     for (SimulatedMember member : members) {
       run.process.link(member).packetLoss().dropAllFor(length);

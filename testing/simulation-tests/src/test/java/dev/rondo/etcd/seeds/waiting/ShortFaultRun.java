@@ -21,13 +21,17 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.network.Addressing;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts Rondo and a {@link WaitingClient} through the same {@linkplain ShortFault short faults}, and
- * checks that Rondo completes or keeps whatever the waiting client does:
+ * Puts Rondo and a {@link WaitingClient} through the same {@linkplain ShortFault short faults},
+ * possibly while DNS is down, and checks that Rondo completes or keeps whatever the waiting client
+ * does:
  *
  * <ul>
  *   <li><b>Calls</b> are compared one by one ({@link ComparedCalls}).
@@ -112,6 +116,9 @@ public final class ShortFaultRun {
         List.of(etcd.kv().watch(QUIET, batch -> {}), etcd.kv().watch(KeyRange.all(), batch -> {}));
     KeyCache cache = etcd.kv().cache(QUIET);
     startCalls();
+    if (loop.chance(0.3)) {
+      loseDns();
+    }
     injectFaults();
     calls.stop();
 
@@ -150,6 +157,21 @@ public final class ShortFaultRun {
         loop.millis(2_000, 40_000),
         () -> kv.watch(QUIET, batch -> {}).thenAccept(Watch::close),
         waiting::get);
+  }
+
+  /**
+   * Makes all further lookups fail, at once or after a timeout. The waiting client does not notice
+   * that, because it never reconnects.
+   */
+  private void loseDns() {
+    Duration timeout = loop.chance(0.5) ? Duration.ZERO : loop.millis(1_000, 15_000);
+    loop.note("DNS fails after", timeout);
+    process.setDns(
+        endpoint -> {
+          var lookup = new CompletableFuture<List<SocketAddress>>();
+          process.after(timeout, () -> lookup.completeExceptionally(new UnknownHostException()));
+          return lookup;
+        });
   }
 
   private void injectFaults() {
