@@ -47,6 +47,10 @@ public final class ClientProcess implements AutoCloseable {
     return child.contestant().name();
   }
 
+  public long pid() {
+    return child.process().pid();
+  }
+
   /** Returns new clients that have made no call yet. */
   public RemoteGroup open(int clients, int valueBytes, ClientAccess access) throws IOException {
     RemoteGroup group = new RemoteGroup(this, name().replace(' ', '-') + "-" + groups++);
