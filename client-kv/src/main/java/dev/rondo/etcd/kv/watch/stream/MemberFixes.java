@@ -32,12 +32,15 @@ final class MemberFixes {
    *     changes up to the response's revision. Before 3.4.25 and 3.5.8, the response could overtake
    *     those changes, so a client that trusted it lost them if the stream broke. The periodic
    *     notifications that etcd sends by itself are in order in all versions.
+   * @param isProgressAnswered whether etcd answers a progress request even if a watch has had no
+   *     event yet, which versions before 3.4.31 and 3.5.13 may not do
    * @param isHistoryComplete whether a watch that starts at a past revision is guaranteed either to
    *     receive all changes or to be told about a compaction; see {@link HistoryCheck}
    */
-  record WatchFixes(boolean isProgressOrdered, boolean isHistoryComplete) {
-    static final WatchFixes NONE = new WatchFixes(false, false);
-    static final WatchFixes ALL = new WatchFixes(true, true);
+  record WatchFixes(
+      boolean isProgressOrdered, boolean isProgressAnswered, boolean isHistoryComplete) {
+    static final WatchFixes NONE = new WatchFixes(false, false, false);
+    static final WatchFixes ALL = new WatchFixes(true, true, true);
 
     private static final Pattern VERSION =
         Pattern.compile("(\\d{1,6})\\.(\\d{1,6})\\.(\\d{1,6}).*");
@@ -54,8 +57,8 @@ final class MemberFixes {
         return major > 3 ? ALL : NONE;
       }
       return switch (minor) {
-        case 4 -> new WatchFixes(patch >= 25, patch >= 36);
-        case 5 -> new WatchFixes(patch >= 8, patch >= 18);
+        case 4 -> new WatchFixes(patch >= 25, patch >= 31, patch >= 36);
+        case 5 -> new WatchFixes(patch >= 8, patch >= 13, patch >= 18);
         default -> minor > 5 ? ALL : NONE;
       };
     }
@@ -65,7 +68,7 @@ final class MemberFixes {
      * than the stream's.
      */
     WatchFixes ofAnotherMember() {
-      return new WatchFixes(isProgressOrdered, false);
+      return new WatchFixes(isProgressOrdered, isProgressAnswered, false);
     }
   }
 

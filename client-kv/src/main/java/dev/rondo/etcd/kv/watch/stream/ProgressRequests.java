@@ -123,7 +123,8 @@ final class ProgressRequests {
    * all watches.
    */
   private void expectResponse() {
-    if (highestStart <= manager.calls().history().latest().revision()
+    if (fixes.assumed().isProgressAnswered()
+        && highestStart <= manager.calls().history().latest().revision()
         && watches().anyMatch(watch -> watch.freshness().awaitsProgress())) {
       rpc.expectMessage();
     }
