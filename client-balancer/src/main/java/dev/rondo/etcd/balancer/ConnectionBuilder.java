@@ -519,18 +519,20 @@ public final class ConnectionBuilder<T> {
    * </ol>
    *
    * <p>The abandoned connection stays open for writes that were already sent on it and cannot be
-   * retried safely. Those writes fail with an unknown outcome as soon as the other members confirm
-   * that they have a quorum, or elect a new leader. If the other members are healthy, that usually
-   * happens by step 3. Otherwise, the writes keep waiting, up to their timeout.
+   * retried safely. Those writes fail with an unknown outcome as soon as the other members elect a
+   * new leader. Without an election, the writes fail once the other members have confirmed a quorum
+   * and TCP has had time for three retransmissions, which is about 1.7 s after the member fell
+   * silent. Otherwise, the writes keep waiting, up to their timeout. If no member answers within
+   * {@code probe}, new writes wait in the client until a member can take them.
    *
    * <p>The client waits longer in some situations, for example if the member is far away, if a
    * large message is in transit, or if no other member responds either. Time in which your process
    * does not run is not counted. For details, see "The liveness check" in the manual.
    *
    * <p>With shorter times, the client disconnects a frozen member sooner, but it also disconnects a
-   * healthy member whose CPU or network stalls for that long. If your network loses packets, raise
-   * {@code probe}, for example to 3 s. Writes then survive a stall of a second or two, instead of
-   * failing with an unknown outcome.
+   * healthy member whose CPU or network stalls for that long. If your network loses so many packets
+   * that a connection stalls for more than 1.7 s, raise {@code probe}, for example to 4 s. Writes
+   * then survive such a stall, instead of failing with an unknown outcome.
    *
    * @param threshold how long an endpoint may be silent before it is probed; between 100 ms and one
    *     hour, and 100 ms by default

@@ -23,9 +23,10 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
    * busy machine needs for a status probe. It is enough even if the disk is slow, because a member
    * answers gRPC health checks from memory, and an answered health check postpones the disconnect.
    *
-   * <p>A longer timeout would tolerate more packet loss. But writes that were already sent to a
-   * frozen member would block their callers for that much longer, and the client would start to
-   * reconnect later.
+   * <p>A longer timeout would cause fewer needless disconnects on a network that loses packets. But
+   * the client would start to reconnect later, and would keep sending plain writes into a dead
+   * connection for longer. Writes that were already sent wait for {@link Limits#retransmissions}
+   * anyway.
    */
   public static final LivenessSettings DEFAULT =
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));
