@@ -6,6 +6,7 @@ import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.kv.watch.WatchEvent.Resynced;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import java.util.ArrayList;
@@ -24,11 +25,15 @@ final class KeyWatches {
 
   /**
    * Adds a watch. When that watch receives an event that matches {@code awaited}, all watches are
-   * closed and {@code task} runs. This also happens if the watch cannot be created or ends by
-   * itself, for example because of a compaction.
+   * closed and {@code task} runs. This also happens if the watch cannot be created, ends by itself,
+   * or has missed changes because of a compaction.
+   *
+   * <p>The watch resyncs after a compaction only so that it may leave a faulty member. Otherwise it
+   * would stay there for minutes, and a holder would not learn that its key has been deleted.
    *
    * @param client must call its listeners in the task loop
-   * @param task receives the matching event, or null if the watch has failed or ended
+   * @param task receives the matching event, or null if the watch has failed, ended or missed
+   *     changes
    */
   void add(
       AsyncKvClient client,
@@ -46,11 +51,14 @@ final class KeyWatches {
     CompletableFuture<Watch> watch =
         client.watch(
             range,
-            options,
+            options.andThen(WatchOptions::resyncWhenCompacted),
             new WatchListener() {
               @Override
               public void onBatch(WatchBatch batch) {
-                batch.events().stream().filter(awaited).findFirst().ifPresent(once);
+                batch.events().stream()
+                    .filter(event -> event instanceof Resynced || awaited.test(event))
+                    .findFirst()
+                    .ifPresent(event -> once.accept(event instanceof Resynced ? null : event));
               }
 
               @Override

@@ -283,6 +283,9 @@ public final class EndpointConnector
     // Publish the new connection before retire(), so that the evicted streams can fail over to it.
     context.onChange().run();
     before.forEach(old -> old.connection().retire(REPLACED));
+    if (!before.isEmpty()) {
+      pool.retireAbandoned(REPLACED);
+    }
     member.sendFirstProbes();
   }
 
@@ -427,6 +430,7 @@ public final class EndpointConnector
     leavePhase();
     phase = Resting.CLOSED; // keep the last status, which explains why calls have failed
     last.forEach(member -> member.connection().retire(REMOVED));
+    pool.retireAbandoned(REMOVED);
   }
 
   private void enter(ConnectorPhase next) {

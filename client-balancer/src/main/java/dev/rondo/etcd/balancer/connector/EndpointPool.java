@@ -68,6 +68,7 @@ public final class EndpointPool implements SearchedEndpoint {
   private final GrowingTimeout connectTimeout;
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
+  private final List<EndpointConnection> abandoned = new ArrayList<>(); // may still be open
   private final Set<Long> everReachedMembers = new HashSet<>();
   private final Map<Long, ConnectFailure> losses = new HashMap<>(); // by member ID; see lossOf()
 
@@ -214,6 +215,17 @@ public final class EndpointPool implements SearchedEndpoint {
             "unresponsive: no response to a probe" + gone.health().silenceHint());
     disconnect(gone, why);
     gone.evictAll(why.status());
+    abandoned.removeIf(each -> each == gone || !each.isOpen());
+    abandoned.add(gone);
+  }
+
+  /**
+   * Retires the abandoned connections that are still open for stranded watches, because the
+   * application no longer wants connections with this endpoint or these credentials.
+   */
+  void retireAbandoned(Status why) {
+    abandoned.stream().filter(EndpointConnection::keepsWatches).forEach(each -> each.retire(why));
+    abandoned.clear();
   }
 
   /** Removes the member that uses this connection. Returns false if the pool has no such member. */

@@ -68,6 +68,11 @@ public record ConnectionState(
     return isReady && !has(Purpose.DEFRAGMENTATION);
   }
 
+  /** Returns whether the client has abandoned the connection, but keeps it open for watches. */
+  boolean hasStrandedWatches() {
+    return !isReady && isOpen && has(Purpose.WATCHES);
+  }
+
   boolean has(Purpose purpose) {
     return has(purpose, request -> true);
   }

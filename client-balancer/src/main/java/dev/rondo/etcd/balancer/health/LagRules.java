@@ -119,7 +119,7 @@ final class LagRules {
   static boolean mayBeSilent(Assessment member) {
     long heardAfter = member.life.heardAt() - member.quorum.awaitedAt();
     LatestProbe probe = member.quorum.probe();
-    return member.connection.isVoter()
+    return (member.connection.isVoter() || member.connection.hasStrandedWatches())
         && (probe.isInFlight() || !probe.wasRefused())
         && member.quorum.awaitedFor() > Limits.SILENT_QUORUM_PROBE
         && (heardAfter <= Limits.SILENT_QUORUM_PROBE

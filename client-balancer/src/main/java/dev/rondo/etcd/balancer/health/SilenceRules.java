@@ -217,7 +217,11 @@ final class SilenceRules {
           case SERVING, NOT_SERVING -> true;
           case NOT_ASKED, AWAITED -> false;
         };
-    long silentFor = isAlive ? -member.limits.probeTimeout() : before.silentFor();
+    // Behind an L7 load balancer, the answer may come from any member.
+    long silentFor =
+        isAlive && !member.connection.isBalancer()
+            ? -member.limits.probeTimeout()
+            : before.silentFor();
     return new Probed(
         before.waited() + TICK,
         member.life.hasNewLeader() && before.waited() > 0 ? 0 : allowance,
@@ -293,7 +297,10 @@ final class SilenceRules {
    * member's data may get through long before the client's data does.
    */
   private static void trackBackoff(Assessment member, Probed probed) {
-    long backoff = probed.waited() + member.networkLimits().retransmissions() - 2 * Limits.PROMPT;
+    long backoff =
+        Math.min(probed.waited(), Limits.MAX_TCP_BACKOFF)
+            + member.networkLimits().retransmissions()
+            - 2 * Limits.PROMPT;
     if (!probed.elsewhere().isHeard() && !probed.isAlive() && !isBackingOff(member, backoff)) {
       member.backoffUntil = OptionalLong.of(member.now + backoff);
     }
@@ -333,11 +340,14 @@ final class SilenceRules {
    * disconnect. By default that is 125 ms, rounded down to whole ticks: 100 ms after the status
    * probe. If no other member responds, the answer is needed only by the {@link #holdTime}, so the
    * health check is due after half of that time, by default 250 ms.
+   *
+   * <p>An L7 load balancer can route the health check to any member. The answer then shows only
+   * that the connection works, so one answer is enough.
    */
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED
         && member.connection.isOpen()
-        && !member.connection.isBalancer() // an L7 load balancer could route it to any member
+        && !(member.connection.isBalancer() && probed.isAlive())
         && probed.aloneFor() >= Math.max(TICK, Limits.wholeTicks(member.limits.probeTimeout() / 4))
         && (probed.elsewhere().isHeard() || probed.waited() >= holdTime(member) / 2);
   }
@@ -353,9 +363,10 @@ final class SilenceRules {
     boolean isLateAlone =
         probed.aloneFor() >= member.limits.disconnect() + probed.stalled() + probed.allowance()
             && !isLinkCongested(member);
+    boolean isNotServing =
+        member.life.healthReply() == HealthReply.NOT_SERVING && !member.connection.isBalancer();
     return probed.waited() >= member.limits.fallbackDisconnect() + probed.allowance()
-        || (probed.elsewhere().isComparable()
-            && (isLateAlone || member.life.healthReply() == HealthReply.NOT_SERVING));
+        || (probed.elsewhere().isComparable() && (isLateAlone || isNotServing));
   }
 
   /**

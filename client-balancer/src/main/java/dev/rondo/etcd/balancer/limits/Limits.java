@@ -205,6 +205,12 @@ public record Limits(
   private static final long THREE_RETRANSMISSIONS = millis(1_600);
 
   /**
+   * The most that TCP's backoff after a network outage adds to {@link #retransmissions}. It covers
+   * the next retransmission after an outage of up to 25 s, which outlasts the usual call deadlines.
+   */
+  public static final long MAX_TCP_BACKOFF = millis(15_000);
+
+  /**
    * How long an observation about a member remains valid: a probe's response time, a report that
    * the member has no leader, or a fault seen behind an L7 load balancer. Older observations say
    * nothing about the member's current state.

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.StreamFreshness;
 import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.health.WantedAction;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -111,6 +112,9 @@ final class StreamMover {
           check(member, attempt, stream, earlier.get(attempt));
         } else if (stream != null && member.connection().keepsWatches()) {
           updateStaleness(member, attempt, stream); // the connection itself urges the failover
+          if (isCorrupt(member.connection().member(), members)) {
+            attempt.leave(CORRUPT);
+          }
         }
       }
     }
@@ -172,6 +176,12 @@ final class StreamMover {
       updateFreshness(member, attempt, stream);
     }
     stream.setStale(member.health().wants(WantedAction.MARK_STALE) || stream.progress().isStale());
+  }
+
+  /** Returns whether any connection to this member knows of a {@code CORRUPT} alarm for it. */
+  private static boolean isCorrupt(MemberKey member, List<MonitoredConnection> connections) {
+    return connections.stream()
+        .anyMatch(each -> each.connection().member().equals(member) && each.health().isCorrupt());
   }
 
   private boolean hasHealthyVoter() {

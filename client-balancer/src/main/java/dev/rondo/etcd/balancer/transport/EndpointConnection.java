@@ -533,6 +533,7 @@ public final class EndpointConnection {
 
   private boolean isKeptWatch(AttemptStream stream) {
     return mayKeepWatches
+        && isOpen
         && stream.hasWatches()
         && stream.attempt().evictionReason() == null
         && !health.wants(WantedAction.GIVE_UP_WATCHES);

@@ -176,8 +176,17 @@ public final class RangeReader {
    * of {@code key}, so it works even if the cluster has no leader.
    */
   public CompletableFuture<Revision> localRevision(Bytes key) {
+    return readLocally(KeyRange.key(key), Revision.NONE);
+  }
+
+  /**
+   * Reads a range at a revision from whichever member answers, without a quorum, and returns that
+   * member's current revision. Fails if that member has compacted the revision.
+   */
+  public CompletableFuture<Revision> readLocally(KeyRange range, Revision revision) {
     RangeRequest request =
-        request(namespace, KeyRange.key(key))
+        request(namespace, range)
+            .setRevision(revision.value())
             .setSerializable(true)
             .setCountOnly(true)
             .setLimit(

@@ -80,9 +80,13 @@ record QueueContext(AsyncKvClient kv, Executor tasks, JetcdCalls calls) {
             changed.complete(null);
           }
         };
+    // Without resyncs, a compaction would keep the watch at a faulty member for minutes.
     CompletableFuture<Watch> watch =
         kvWithoutTimeout()
-            .watch(KeyRange.key(key), options -> options.startRevision(revision.next()), listener);
+            .watch(
+                KeyRange.key(key),
+                options -> options.startRevision(revision.next()).resyncWhenCompacted(),
+                listener);
     CompletableFuture<?> unused =
         watch.exceptionally(
             failure -> {

@@ -16,6 +16,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
@@ -95,6 +96,38 @@ class HeldWriteTest {
     cluster.advance(ofSeconds(1));
 
     assertThat(cluster.time(() -> kv.put("key", "second"))).isLessThan(ofMillis(2_100));
+  }
+
+  @Test
+  void isNotHeldBackBehindAnL7LoadBalancerIfAllMembersOnlyWaitForTheirDisks() {
+    startBehindL7LoadBalancer();
+    cluster.members().forEach(member -> member.slowDisk(ofSeconds(2)));
+    var unused = kv.async().put("key", "first");
+    cluster.advance(ofSeconds(1));
+
+    assertThat(cluster.time(() -> kv.put("key", "second"))).isLessThan(ofMillis(2_100));
+  }
+
+  @Test
+  void isHeldBackBehindAnL7LoadBalancerIfNothingAnswers() {
+    startBehindL7LoadBalancer();
+    loseNetwork();
+    KvClient impatient = kv.with(call -> call.timeout(ofSeconds(1)));
+
+    var failure = catchThrowableOfType(EtcdException.class, () -> impatient.put("key", "held"));
+
+    assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+  }
+
+  private void startBehindL7LoadBalancer() {
+    cluster = new SimulatedCluster(1);
+    process = cluster.newProcess(Addressing.REQUESTS);
+    Connection connection = cluster.connect(process, Connection.builder());
+    kv = KvClient.over(connection);
+    while (!connection.endpoints().get(0).balancesRequests()) {
+      kv.get("key");
+    }
+    cluster.advance(ofSeconds(1));
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -92,6 +93,19 @@ class ShortNetworkFaultTest {
     cluster.advance(ofSeconds(40));
 
     assertThat(puts.stop()).isEmpty();
+  }
+
+  @Test
+  void afterALongOutageAPutWaitsOnlyALimitedTimeForALeaderThatStaysUnreachable() {
+    start(3, 1);
+    process.links().forEach(NetworkLink::block);
+    var put = etcd.kv().async().with(call -> call.timeout(ofSeconds(900))).put("key", "value");
+    cluster.advance(ofSeconds(300));
+
+    cluster.followers().forEach(follower -> process.link(follower).heal());
+
+    assertThat(cluster.runUntil("the put has failed", put::isCompletedExceptionally))
+        .isBetween(ofSeconds(15), ofSeconds(17));
   }
 
   @Test

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.coordination.CoordinationClient;
+import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -41,6 +43,7 @@ class StrandedWatchTest {
   private SimulatedProcess process;
   private SimulatedMember host; // serves the watch; a follower if there is one
   private KvClient writer;
+  private Connection connection;
   private KvClient kv;
   private Watch watch;
 
@@ -51,7 +54,7 @@ class StrandedWatchTest {
     writer = KvClient.over(cluster.connect());
     do {
       process = cluster.newProcess();
-      Connection connection = cluster.connect(process, Connection.builder());
+      connection = cluster.connect(process, Connection.builder());
       kv = KvClient.over(connection);
       watch = kv.watch(KeyRange.key("quiet"), batch -> batch.events().forEach(this::received));
       if (host.watchedKeys().isEmpty()) {
@@ -74,6 +77,17 @@ class StrandedWatchTest {
     }
     cluster.consensus().compact(revision);
     cluster.advance(ofMillis(200));
+  }
+
+  /** Leaves the watch on a connection that the client has abandoned, but that works again. */
+  private void strandAtRecoveredMember() {
+    start("3.4.23", 3);
+    compactAfter(5);
+    host.freeze();
+    cluster.advance(ofSeconds(5));
+    host.heal();
+    cluster.advance(ofSeconds(10));
+    assertThat(host.watchedKeys()).containsExactly("quiet");
   }
 
   private void assertSurvives() {
@@ -176,12 +190,7 @@ class StrandedWatchTest {
 
   @Test
   void becomesStaleAgainIfItsAbandonedConnectionStallsASecondTime() {
-    start("3.4.23", 3);
-    compactAfter(5);
-    host.freeze();
-    cluster.advance(ofSeconds(5));
-    host.heal();
-    cluster.advance(ofSeconds(10));
+    strandAtRecoveredMember();
     assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
     assertThat(watch.staleness()).isLessThan(ofSeconds(2));
 
@@ -189,6 +198,61 @@ class StrandedWatchTest {
     cluster.advance(ofMillis(3_200));
 
     assertThat(watch.state()).isEqualTo(WatchState.STALE);
+    assertThat(cluster.runUntil("it has ended", () -> watch.end().isPresent()))
+        .isLessThan(ofSeconds(31));
+  }
+
+  @Test
+  void leavesItsAbandonedConnectionIfTheEndpointIsRemoved() {
+    strandAtRecoveredMember();
+
+    connection.replaceEndpoints(List.of(cluster.leader().endpoint()));
+    cluster.advance(ofSeconds(1));
+
+    assertThat(host.watchedKeys()).isEmpty();
+  }
+
+  @Test
+  void leavesItsAbandonedConnectionIfTheMemberIsCorrupt() {
+    strandAtRecoveredMember();
+
+    cluster.consensus().raiseCorruptAlarm(host.id());
+    cluster.advance(ofSeconds(70)); // an idle client polls for alarms once a minute
+
+    assertThat(host.watchedKeys()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.7.4, true, 2500", "3.4.23, true, 2500", "3.4.23, false, 3500"})
+  void aLockHolderIsNotStrandedAndLearnsThatItsKeyIsGone(
+      String version, boolean isFrozen, int millis) {
+    start(version, 3);
+    HeldLock lock = CoordinationClient.over(connection).lock("lock").acquire(ofSeconds(1));
+    cluster.advance(ofSeconds(2));
+    if (!isFrozen) {
+      host.lag(ofHours(1));
+    }
+    compactAfter(5);
+
+    if (isFrozen) {
+      host.freeze();
+    }
+    writer.delete(KeyRange.prefix("lock"));
+
+    assertThat(cluster.runUntil("the lock is lost", () -> !lock.isHeld()))
+        .isLessThan(ofMillis(millis));
+  }
+
+  @Test
+  void aWatchThatCanResumeLeavesAFrozenMemberAlthoughLinearizableReadsAreSlow() {
+    start("3.7.4", 3);
+    cluster.members().forEach(member -> member.delayPeers(ofSeconds(9)));
+
+    host.freeze();
+    writer.put("quiet", "changed");
+
+    assertThat(cluster.runUntil("it has the change", () -> !changes.isEmpty()))
+        .isLessThan(ofMillis(2_600));
   }
 
   @Test
@@ -223,12 +287,7 @@ class StrandedWatchTest {
 
   @Test
   void doesNotDelayTheShutdownOfItsMember() {
-    start("3.4.23", 3);
-    compactAfter(5);
-    host.freeze();
-    cluster.advance(ofSeconds(5));
-    host.heal();
-    cluster.advance(ofSeconds(5));
+    strandAtRecoveredMember();
 
     host.stop(Duration.ZERO);
 

@@ -26,6 +26,7 @@ final class HistoryCheck {
 
   private final RangeReader reader;
   private final KeyRange key;
+  private final boolean needsQuorum;
 
   /**
    * Creates a check.
@@ -34,8 +35,21 @@ final class HistoryCheck {
    *     permission to read
    */
   HistoryCheck(Calls calls, KeyRange key) {
-    this.reader = WatchManager.reader(calls);
+    this(WatchManager.reader(calls), key, /* needsQuorum= */ true);
+  }
+
+  private HistoryCheck(RangeReader reader, KeyRange key, boolean needsQuorum) {
+    this.reader = reader;
     this.key = key;
+    this.needsQuorum = needsQuorum;
+  }
+
+  /**
+   * Returns a check that also works during an election or on a slow cluster. It can miss a
+   * compaction that the answering member has not applied yet.
+   */
+  HistoryCheck withoutQuorum() {
+    return new HistoryCheck(reader, key, /* needsQuorum= */ false);
   }
 
   /**
@@ -93,10 +107,12 @@ final class HistoryCheck {
 
   /** Returns whether etcd rejects a read at this revision as compacted. */
   CompletableFuture<Boolean> isCompacted(long revision) {
+    Revision at = Revision.of(revision);
+    CompletableFuture<?> read = needsQuorum ? reader.count(key, at) : reader.readLocally(key, at);
     return Operations.chain(
         OPERATION,
-        reader.count(key, Revision.of(revision)),
-        (count, failure) -> {
+        read,
+        (result, failure) -> {
           Code code = failure instanceof EtcdException known ? known.code() : null;
           return failure == null || code == Code.COMPACTED || code == Code.FUTURE_REVISION
               ? CompletableFuture.completedFuture(code == Code.COMPACTED)

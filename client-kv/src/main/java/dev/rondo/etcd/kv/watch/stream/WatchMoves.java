@@ -50,7 +50,7 @@ final class WatchMoves {
   private final MemberFixes fixes;
   private final Runnable retireStream;
 
-  private @Nullable Request pending; // the latest request, while the history is being checked
+  private @Nullable Request pending; // the request for which the history is being checked
   private long strandedUpTo; // no watch can resume at this revision or an earlier one
   private @Nullable Runnable plannedMove; // runs once progress has reached all watches
   private @Nullable Timer nextRequest; // null unless a move is planned
@@ -106,9 +106,7 @@ final class WatchMoves {
   }
 
   private void begin(Request request) {
-    Request earlier = pending;
-    if (earlier != null) {
-      pending = earlier.urgency().compareTo(request.urgency()) > 0 ? earlier : request;
+    if (pending != null && pending.urgency().compareTo(request.urgency()) >= 0) {
       return;
     }
     pending = request;
@@ -117,28 +115,33 @@ final class WatchMoves {
             .filter(watch -> watch.next() > strandedUpTo)
             .sorted(Comparator.comparingLong(ResumableWatch::next))
             .toList();
-    findStranded(unchecked, /* index= */ 0); // usually even the oldest watch can resume
+    findStranded(request, unchecked, /* index= */ 0); // usually even the oldest watch can resume
   }
 
   /**
-   * Finds the stranded watches by bisection, and then completes the pending request.
+   * Finds the stranded watches by bisection, and then completes the request. An urged move does not
+   * wait for a quorum, because a member can serve watches without one.
    *
    * @param unchecked the watches that may be stranded, sorted by their next revision
    * @param index the position of the watch to check first
    */
-  private void findStranded(List<ResumableWatch> unchecked, int index) {
+  private void findStranded(Request request, List<ResumableWatch> unchecked, int index) {
     if (unchecked.isEmpty()) {
-      complete();
+      complete(request);
       return;
     }
     ResumableWatch watch = unchecked.get(index);
     long next = watch.next();
+    var check = new HistoryCheck(manager.calls(), watch.range().firstKey());
     manager.whenDone(
-        new HistoryCheck(manager.calls(), watch.range().firstKey())
+        (request.urgency() == Urgency.URGED ? check.withoutQuorum() : check)
             .preventsResume(next, fixes.assumed().isHistoryComplete()),
         (isStranded, failure) -> {
+          if (!request.equals(pending)) {
+            return; // the stream has ended, or a more urgent request has taken over
+          }
           if (failure != null) {
-            checkFailed(failure);
+            checkFailed(request, failure);
             return;
           }
           strandedUpTo = isStranded ? Math.max(strandedUpTo, next) : strandedUpTo;
@@ -146,7 +149,7 @@ final class WatchMoves {
               isStranded
                   ? unchecked.stream().skip(index + 1L).filter(each -> each.next() > next).toList()
                   : unchecked.subList(0, index);
-          findStranded(rest, rest.size() / 2);
+          findStranded(request, rest, rest.size() / 2);
         });
   }
 
@@ -154,23 +157,19 @@ final class WatchMoves {
    * Handles a failed check. If no member could be reached, the watches stay until the next request.
    * Any other failure says nothing about a compaction, and does not hold up an urged move.
    */
-  private void checkFailed(Throwable failure) {
+  private void checkFailed(Request request, Throwable failure) {
     boolean isTemporary =
         failure instanceof EtcdException known
             && known.code().category() == Code.Category.RETRY_LATER;
-    if (!isTemporary && pending != null && pending.urgency() == Urgency.URGED) {
-      complete();
-    }
     pending = null;
+    if (!isTemporary && request.urgency() == Urgency.URGED) {
+      complete(request);
+    }
   }
 
   /** Moves the whole stream, or, if it has stranded watches, only the other watches. */
-  private void complete() {
-    Request request = pending;
+  private void complete(Request request) {
     pending = null;
-    if (request == null) {
-      return; // the stream has ended
-    }
     List<ResumableWatch> leaving =
         watches().stream()
             .filter(watch -> watch.next() > strandedUpTo || mayResync(watch, request))

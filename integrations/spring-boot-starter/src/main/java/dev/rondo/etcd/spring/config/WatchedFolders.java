@@ -99,7 +99,13 @@ final class WatchedFolders {
   private void keepWatched(String prefix) {
     Watch watch = watches.get(prefix);
     if (watch == null || watch.state() == WatchState.ENDED) {
-      watches.put(prefix, kv.watch(KeyRange.prefix(prefix), new ChangeSignal()));
+      // Without resyncs, a compaction would keep the watch at a faulty member for minutes.
+      watches.put(
+          prefix,
+          kv.watch(
+              KeyRange.prefix(prefix),
+              options -> options.resyncWhenCompacted(),
+              new ChangeSignal()));
     }
   }
 
