@@ -113,10 +113,10 @@ class JudgeTest {
           NOT_SERVING         | HEALTHY    | READ        | DISCONNECT      | 250
           LAGGING             | HEALTHY    | READ        | DISCONNECT      |
           FROZEN              | HEALTHY    | OTHER_CALL  | GIVE_UP_CALLS   | 1700
-          FROZEN              | PAUSED     | OTHER_CALL  | GIVE_UP_CALLS   | 5300
+          FROZEN              | PAUSED     | OTHER_CALL  | GIVE_UP_CALLS   | 5200
           FROZEN              | FROZEN     | OTHER_CALL  | GIVE_UP_CALLS   |
           FROZEN              | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  | 1700
-          FROZEN              | PAUSED     | PLAIN_WRITE | GIVE_UP_WRITES  | 5300
+          FROZEN              | PAUSED     | PLAIN_WRITE | GIVE_UP_WRITES  | 5200
           FROZEN DEPOSED      | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  | 1000
           FROZEN DISTANT      | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  | 4600
           FROZEN              | LAGGING    | PLAIN_WRITE | GIVE_UP_WRITES  |

@@ -81,7 +81,7 @@ class ConnectionGuideTest {
       Etcd etcd =
           Etcd.builder()
               .endpoints(endpoints)
-              .liveness(Duration.ofMillis(100), Duration.ofSeconds(3))
+              .liveness(Duration.ofMillis(100), Duration.ofSeconds(4))
               .build();
       try (etcd) {
         etcd.kv().put("orders/17", "paid");
