@@ -109,7 +109,7 @@ class StrandedWatchTest {
     compactAfter(5);
 
     for (SimulatedMember member : cluster.members()) {
-      member.slowDisk(ofHours(1));
+      member.blockStore();
       cluster.advance(ofSeconds(seconds));
       member.heal();
       cluster.advance(ofSeconds(2));

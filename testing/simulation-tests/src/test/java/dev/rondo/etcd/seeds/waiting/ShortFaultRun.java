@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts Rondo and a {@link WaitingClient} through the same {@linkplain ShortFault short faults},
+ * Puts Rondo and a {@link WaitingClient} through the same {@linkplain WaitableFault short faults},
  * possibly while DNS is down, and checks that Rondo completes or keeps whatever the waiting client
  * does:
  *
@@ -55,7 +55,7 @@ public final class ShortFaultRun {
   final ComparedCalls calls;
   private final PickPolicy policy;
   private final Etcd etcd;
-  private ShortFault fault = ShortFault.OUTAGE;
+  private WaitableFault fault = WaitableFault.OUTAGE;
 
   private ShortFaultRun(EventLoop loop) {
     this.loop = loop;
@@ -103,7 +103,7 @@ public final class ShortFaultRun {
   }
 
   private void stalled(Duration time) {
-    if (fault != ShortFault.OUTAGE) {
+    if (fault != WaitableFault.OUTAGE) {
       calls.memberIsSilentFor(time);
     }
   }
@@ -177,7 +177,7 @@ public final class ShortFaultRun {
   private void injectFaults() {
     cluster.advance(loop.millis(2_000, 5_000));
     for (int left = loop.random().nextInt(1, 3); left > 0; left--) {
-      fault = loop.chance(0.3) ? ShortFault.OUTAGE : loop.oneOf(List.of(ShortFault.values()));
+      fault = loop.chance(0.3) ? WaitableFault.OUTAGE : loop.oneOf(List.of(WaitableFault.values()));
       if (loop.chance(0.5)) {
         compact();
       }

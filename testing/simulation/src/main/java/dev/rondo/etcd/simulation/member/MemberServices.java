@@ -151,9 +151,9 @@ final class MemberServices {
                           reply.finish(read.get());
                         }));
     if (isSerializable) {
-      respond.run();
+      member.whenStoreIsFree(respond);
     } else {
-      member.confirm(reply, false, respond);
+      member.confirm(reply, false, () -> member.whenStoreIsFree(respond));
     }
   }
 

@@ -64,6 +64,7 @@ public final class SimulatedMember {
   private boolean isStopping;
   private boolean isIsolated;
   private boolean isDefragmenting;
+  private boolean isStoreBlocked;
   private boolean isListed = true;
   private Duration lag = Duration.ZERO;
   private Duration diskDelay = Duration.ZERO;
@@ -175,6 +176,24 @@ public final class SimulatedMember {
     isDefragmenting = true;
   }
 
+  /**
+   * Blocks the store until this member is healed, as a defragmentation does by default. Reads,
+   * writes and the status wait, while health checks get {@code SERVING}.
+   */
+  public void blockStore() {
+    slowDisk(Duration.ofDays(1));
+    isStoreBlocked = true;
+  }
+
+  /** Runs {@code read} as soon as the store is not blocked. */
+  void whenStoreIsFree(Runnable read) {
+    if (isStoreBlocked) {
+      afterDisk(read);
+    } else {
+      read.run();
+    }
+  }
+
   boolean isDefragmenting() {
     return isDefragmenting;
   }
@@ -243,6 +262,7 @@ public final class SimulatedMember {
     life = Life.RUNNING;
     isIsolated = false;
     isDefragmenting = false;
+    isStoreBlocked = false;
     diskDelay = Duration.ZERO;
     awaitingDisk.forEach(task -> whenRunning(() -> finishDiskWait(task)));
     lag = Duration.ZERO;

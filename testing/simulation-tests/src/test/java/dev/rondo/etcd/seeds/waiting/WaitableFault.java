@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The faults that end by themselves without an election, so that a client can wait them out. */
-enum ShortFault {
+enum WaitableFault {
   /** The application loses its whole network. */
   OUTAGE {
     @Override
@@ -39,7 +39,7 @@ enum ShortFault {
       run.compact();
       Duration length = run.loop.millis(500, 8_000);
       for (SimulatedMember member : run.cluster.members()) {
-        member.slowDisk(Duration.ofHours(1));
+        member.blockStore();
         run.cluster.advance(length);
         member.heal();
         run.cluster.advance(run.loop.millis(500, 2_000));
