@@ -99,8 +99,9 @@ class ShortNetworkFaultTest {
   void afterALongOutageAPutWaitsOnlyALimitedTimeForALeaderThatStaysUnreachable() {
     start(3, 1);
     process.links().forEach(NetworkLink::block);
-    var put = etcd.kv().async().with(call -> call.timeout(ofSeconds(900))).put("key", "value");
-    cluster.advance(ofSeconds(300));
+    var put =
+        etcd.kv().async().with(call -> call.timeout(Duration.ofMinutes(15))).put("key", "value");
+    cluster.advance(Duration.ofMinutes(5));
 
     cluster.followers().forEach(follower -> process.link(follower).heal());
 
