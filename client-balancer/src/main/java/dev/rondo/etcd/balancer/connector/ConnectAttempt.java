@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * that has routed the first connection to a frozen member.
  *
  * <p>If the application has raised the connect timeout, or all of those connections have timed out
- * in an earlier attempt, {@link SpareAttempts} run beside this attempt. The first connection is
+ * in the previous attempt, {@link SpareAttempts} run beside this attempt. The first connection is
  * used, but only this attempt's own failure is reported.
  *
  * <p>Unless the attempt is cancelled, its {@link Owner} receives either the first usable connection
@@ -115,10 +114,13 @@ final class ConnectAttempt {
   }
 
   /** Makes this attempt start {@link SpareAttempts}. Must be called before {@link #start}. */
-  void useSpares(Supplier<Duration> interval) {
+  void useSpares(boolean startsQuickly, boolean isEndless) {
     spares =
         new SpareAttempts(
-            context.timers(), interval, () -> new ConnectAttempt(pool, goal, new SpareOwner(), 1));
+            context.timers(),
+            startsQuickly,
+            isEndless,
+            () -> new ConnectAttempt(pool, goal, new SpareOwner(), 1));
   }
 
   void start() {

@@ -20,10 +20,8 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.FailureReason;
@@ -66,13 +64,6 @@ public final class EndpointConnector
    */
   private static final Duration REPLACEMENT_RETRY_DELAY = Duration.ofSeconds(5);
 
-  /**
-   * While all connections to a load balancer hang, the interval between spare attempts is the time
-   * that they have hung, divided by this number. One more unlucky connection then adds only a sixth
-   * to the wait, and members that are all slow get fewer and fewer additional connections.
-   */
-  private static final int SPARE_INTERVAL_DIVISOR = 6;
-
   private static final Status REPLACED =
       Status.UNAVAILABLE.withDescription("the connection was replaced by one with new credentials");
   private static final Status REMOVED =
@@ -92,7 +83,7 @@ public final class EndpointConnector
   // A failed handshake is retried with the JDK's TLS implementation only once for each bundle.
   private @Nullable CredentialBundle retriedWithJdk;
   private long connectedUntil; // the time of the last disconnect, or else of the creation
-  private long hangingSince; // the start of the latest attempt that did not follow a timeout
+  private boolean hasUsedQuickSpares; // cleared when an attempt succeeds
   private volatile ConnectorStatus connectorStatus;
 
   public EndpointConnector(Endpoint endpoint, BalancerContext context) {
@@ -230,32 +221,23 @@ public final class EndpointConnector
   /**
    * Creates the next attempt. It may open parallel connections to an unresponsive address if that
    * address may lead to several members. If the previous attempt has timed out, the members may all
-   * be overloaded, so the attempt opens only one additional connection at a time, as a spare.
+   * be overloaded, so only one more attempt in this outage gets a few spare connections.
    */
   private ConnectAttempt newAttempt() {
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
-    if (!hasHung) {
-      hangingSince = scheduler.nanoTime();
-    }
     ConnectionSettings settings = context.channel().settings();
     boolean mayHideMembers = context.search().mayHideMembers();
     int maxPerAddress = mayHideMembers && !hasHung ? settings.maxConnectionsPerEndpoint() : 1;
     var attempt = new ConnectAttempt(pool, ConnectGoal.SOLE_CONNECTION, this, maxPerAddress);
-    // With these spares, a long timeout delays a recovery no more than the default timeout does.
-    Duration usual = ConnectionSettings.DEFAULT_CONNECT_TIMEOUT;
-    boolean isTimeoutLong = settings.connectTimeout().compareTo(usual) > 0;
-    if (hasHung && mayHideMembers && pool.addresses().hasOneAddress()) {
-      attempt.useSpares(
-          () -> isTimeoutLong ? Durations.min(spareInterval(), usual) : spareInterval());
-    } else if (isTimeoutLong) {
-      attempt.useSpares(() -> usual);
+    boolean hasQuickSpares =
+        hasHung && !hasUsedQuickSpares && mayHideMembers && pool.addresses().hasOneAddress();
+    hasUsedQuickSpares |= hasQuickSpares;
+    boolean isTimeoutLong =
+        settings.connectTimeout().compareTo(ConnectionSettings.DEFAULT_CONNECT_TIMEOUT) > 0;
+    if (hasQuickSpares || isTimeoutLong) {
+      attempt.useSpares(hasQuickSpares, isTimeoutLong);
     }
     return attempt;
-  }
-
-  private Duration spareInterval() {
-    Duration share = scheduler.since(hangingSince).dividedBy(SPARE_INTERVAL_DIVISOR);
-    return Durations.max(share, Duration.ofNanos(Limits.CONNECT_HANG_TIME));
   }
 
   private void stopTrying(Status why) {
@@ -271,6 +253,7 @@ public final class EndpointConnector
     List<ConnectedMember> before = pool.clear(REPLACED);
     context.admission().attemptEnded(endpoint);
     lastFailure = null;
+    hasUsedQuickSpares = false;
     backoff.reset();
     ConnectedMember member = pool.add(made, report);
     enter(Resting.CONNECTED);

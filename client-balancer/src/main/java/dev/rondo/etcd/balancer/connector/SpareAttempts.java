@@ -12,29 +12,59 @@ import org.jspecify.annotations.Nullable;
  * a proxy, at an outdated address, or at a frozen member behind a load balancer. That attempt must
  * not delay the recovery for its whole timeout.
  *
- * <p>Each spare attempt runs for one interval, and is then replaced by the next spare attempt. Runs
- * in gRPC's synchronization context.
+ * <p>Each spare attempt runs until the next spare attempt replaces it. Runs in gRPC's
+ * synchronization context.
  */
 final class SpareAttempts {
+  /**
+   * Limits the spares that try to get past a frozen member. The members may all be overloaded
+   * instead, and each additional connection of a fleet then prolongs the overload.
+   */
+  private static final int QUICK_SPARES = 2;
+
+  /**
+   * The delay before each of those spares. Both start within the default call timeout. The second
+   * spare is left out if the attempt ends after the default connect timeout, because the next
+   * attempt then opens a connection anyway.
+   */
+  private static final Duration QUICK_INTERVAL = Duration.ofSeconds(2);
+
   private static final Status REPLACED =
       Status.UNAVAILABLE.withDescription("a newer connection attempt has replaced this one");
 
   private final ContextTimers timers;
-  private final Supplier<Duration> interval;
+  private final boolean isEndless;
   private final Supplier<ConnectAttempt> newAttempt;
   private @Nullable ConnectAttempt current;
   private @Nullable Timer next;
+  private int quickSparesLeft;
 
+  /**
+   * Creates an instance without starting it.
+   *
+   * @param startsQuickly whether to begin with the {@link #QUICK_SPARES}
+   * @param isEndless whether to keep starting spares at intervals of the default connect timeout,
+   *     so that a long timeout delays a recovery no more than the default timeout does
+   */
   SpareAttempts(
-      ContextTimers timers, Supplier<Duration> interval, Supplier<ConnectAttempt> newAttempt) {
-    this.interval = interval;
+      ContextTimers timers,
+      boolean startsQuickly,
+      boolean isEndless,
+      Supplier<ConnectAttempt> newAttempt) {
     this.timers = timers;
+    this.quickSparesLeft = startsQuickly ? QUICK_SPARES : 0;
+    this.isEndless = isEndless;
     this.newAttempt = newAttempt;
   }
 
-  /** Schedules the first spare attempt. */
+  /** Schedules the next spare attempt, if there is one. */
   void start() {
-    next = timers.schedule(this::replace, interval.get());
+    if (quickSparesLeft > 0) {
+      quickSparesLeft--;
+      next = timers.schedule(this::replace, QUICK_INTERVAL);
+    } else if (isEndless) {
+      next = timers.schedule(this::replace, ConnectionSettings.DEFAULT_CONNECT_TIMEOUT);
+    }
   }
 
   private void replace() {

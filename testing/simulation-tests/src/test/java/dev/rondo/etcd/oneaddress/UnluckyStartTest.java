@@ -12,6 +12,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -25,7 +26,7 @@ class UnluckyStartTest {
   private final SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
 
   @ParameterizedTest(name = "{0} connections")
-  @CsvSource({"6, 5200", "7, 6100", "8, 7100", "10, 9600"})
+  @CsvSource({"6, 5200", "7, 7200", "8, 9200"})
   void theFirstCallSucceedsAfterConnectionsInARowToAFrozenMember(int unlucky, int millis) {
     SimulatedMember frozen = cluster.followers().get(0);
     frozen.freeze();
@@ -55,7 +56,7 @@ class UnluckyStartTest {
   }
 
   @Test
-  void theAdditionalConnectionsStopIfNoMemberResponds() {
+  void opensOnlyTwoSpareConnectionsIfNoMemberResponds() {
     cluster.members().forEach(SimulatedMember::freeze);
 
     try (Connection connection = process.connect(Connection.builder())) {
@@ -64,9 +65,25 @@ class UnluckyStartTest {
       cluster.advance(ofMinutes(2));
 
       assertThat(isConnected(connection)).isFalse();
-      // The wait grows from 5 s to 72 s in 17 steps of a sixth. Then the interval exceeds 12 s.
-      assertThat(dialed).as("six, one in 12 s, and the spares").isLessThanOrEqualTo(6 + 10 + 17);
+      assertThat(dialed).as("six, one in 12 s, and the spares").isLessThanOrEqualTo(6 + 10 + 2);
       assertThat(process.front().dialed() - dialed).as("one in 12 s").isLessThanOrEqualTo(10);
+    }
+  }
+
+  @Test
+  void eachOutageHasItsOwnSpareConnections() {
+    try (Connection connection = process.connect(Connection.builder())) {
+      for (int outage = 0; outage < 2; outage++) {
+        int before = process.front().dialed();
+        cluster.members().forEach(SimulatedMember::freeze);
+        process.links().forEach(NetworkLink::cut);
+        cluster.advance(ofSeconds(10));
+        assertThat(process.front().dialed() - before).isBetween(8, 9);
+
+        cluster.members().forEach(SimulatedMember::heal);
+        cluster.advance(ofMinutes(5));
+        assertThat(isConnected(connection)).isTrue();
+      }
     }
   }
 
