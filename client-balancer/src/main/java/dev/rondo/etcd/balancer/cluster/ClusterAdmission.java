@@ -38,8 +38,8 @@ import org.slf4j.Logger;
  *       not reached the old cluster.
  * </ul>
  *
- * <p>A member that the client has reached without a current answer from DNS takes no part in these
- * decisions; see {@link #checkAtLastKnownAddress}.
+ * <p>A member that the client has reached without a current answer from DNS never causes a switch,
+ * and delays one only while it is connected; see {@link #checkAtLastKnownAddress}.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -61,7 +61,8 @@ public final class ClusterAdmission {
 
     /**
      * Returns whether the endpoint is connected to a member that may have a leader, that is, a
-     * member that has not reported losing its leader.
+     * member that has not reported losing its leader. A member at a last known address does not
+     * count until DNS has confirmed that address.
      */
     boolean mayHaveLeader();
 
@@ -91,10 +92,11 @@ public final class ClusterAdmission {
    * answers there.
    *
    * @param clusterId the new cluster ID
+   * @param startedAt when this step began, in the scheduler's nanoseconds
    * @param untried the configured endpoints whose connection attempt has not finished yet, and
    *     which may therefore still lead to the old cluster
    */
-  private record FinalCheck(long clusterId, Set<Endpoint> untried) {}
+  private record FinalCheck(long clusterId, long startedAt, Set<Endpoint> untried) {}
 
   private final KnownCluster cluster;
   private final ContextTimers timers;
@@ -175,13 +177,15 @@ public final class ClusterAdmission {
   /**
    * Decides whether the client may use a member at a last known address of the endpoint's host. The
    * address may have been reassigned, so another cluster ID there is no evidence of a restore. The
-   * member is rejected unless it belongs to the chosen cluster, whatever the settings allow.
+   * member is rejected unless it belongs to the chosen cluster, whatever the settings allow. An
+   * admitted member is not recorded as evidence either, because DNS may lead elsewhere by now.
    *
    * @return null if the member is admitted, and otherwise the reason for the rejection
    */
-  public @Nullable Status checkAtLastKnownAddress(Endpoint endpoint, MemberReport report) {
+  public @Nullable Status checkAtLastKnownAddress(MemberReport report) {
     if (cluster.isChosen() && report.clusterId() == cluster.id()) {
-      return admit(endpoint, report, /* isAlone= */ false);
+      finalCheck = null;
+      return null;
     }
     String why =
         "but this client uses cluster "
@@ -193,15 +197,23 @@ public final class ClusterAdmission {
   /**
    * Handles the end of a connection attempt, whether it succeeded or failed. The vote, and the
    * final check before a switch to a new cluster ID, stop waiting for this endpoint.
+   *
+   * @param lookupStartedAt when the attempt's host lookup started. The final check keeps waiting if
+   *     the lookup is older than the check, because the client's network may have been down then.
    */
-  public void attemptEnded(Endpoint endpoint) {
-    if (finalCheck != null) {
+  public void attemptEnded(Endpoint endpoint, long lookupStartedAt) {
+    if (finalCheck != null && lookupStartedAt - finalCheck.startedAt() >= 0) {
       finalCheck.untried().remove(endpoint);
     }
     if (!vote.isEmpty()) {
       vote.stopWaitingFor(endpoint);
       timers.context().execute(this::count); // deferred until the connector has updated its state
     }
+  }
+
+  /** Returns whether the final check before a switch is waiting for an attempt at this endpoint. */
+  public boolean isCheckingAgain(Endpoint endpoint) {
+    return finalCheck != null && finalCheck.untried().contains(endpoint);
   }
 
   private void startVote() {
@@ -360,7 +372,8 @@ public final class ClusterAdmission {
     List<Endpoint> undecided =
         origins.configured().stream().filter(each -> !agreeing.containsKey(each)).toList();
     if (finalCheck == null || finalCheck.clusterId() != clusterId) {
-      finalCheck = new FinalCheck(clusterId, new HashSet<>(undecided));
+      finalCheck =
+          new FinalCheck(clusterId, timers.scheduler().nanoTime(), new HashSet<>(undecided));
       tryAgain(undecided);
     }
     List<Endpoint> untried = undecided.stream().filter(finalCheck.untried()::contains).toList();

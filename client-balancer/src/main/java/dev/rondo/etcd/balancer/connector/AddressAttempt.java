@@ -210,7 +210,7 @@ final class AddressAttempt {
       // Retry instead of using the member unidentified, because it may belong to another cluster.
       context.timers().schedule(this::probe, PROBE_RETRY_DELAY);
     } else if (owner.usesLastKnownAddresses()) {
-      reject(UNIDENTIFIED);
+      fail(UNIDENTIFIED);
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }
@@ -222,28 +222,16 @@ final class AddressAttempt {
           if (mismatch == null) {
             succeed(report, probeTime);
           } else {
-            reject(ConnectFailure.of(mismatch));
+            fail(ConnectFailure.of(mismatch));
           }
         };
     if (!owner.usesLastKnownAddresses()) {
       context.admission().check(pool.endpoint(), report, isAlone, verdict);
     } else if (report.clusterId() == 0) {
-      reject(UNIDENTIFIED);
+      fail(UNIDENTIFIED);
     } else {
-      verdict.accept(context.admission().checkAtLastKnownAddress(pool.endpoint(), report));
+      verdict.accept(context.admission().checkAtLastKnownAddress(report));
     }
-  }
-
-  /**
-   * Fails the attempt because of the server's identity. The endpoint does not return to this
-   * address without a current answer from DNS, because only then can a new cluster ID be accepted.
-   * The search for further members keeps the address, which may be a load balancer that is in use.
-   */
-  private void reject(ConnectFailure why) {
-    if (isAlone && !isOver()) {
-      context.channel().host(pool.endpoint()).forget(address);
-    }
-    fail(why);
   }
 
   private void succeed(@Nullable MemberReport report, Duration probeTime) {

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.dns.KnownHost;
+import dev.rondo.etcd.balancer.dns.LookupResult;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
@@ -9,6 +11,7 @@ import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,77 +25,81 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttemptLookup {
   /**
-   * How long to wait for the lookup before the last known addresses are tried. There is no wait if
-   * DNS is already known to be slow or failing.
+   * How long a lookup may be unanswered before the last known addresses are tried. Earlier lookups
+   * do not shorten this time, because DNS may have recovered since.
    */
-  private static final Duration FALLBACK_DELAY = Duration.ofMillis(500);
+  static final Duration FALLBACK_DELAY = Duration.ofMillis(500);
 
   /** How often to check for a result whose delivery was lost because the heap was full. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
-  private enum Phase {
-    PENDING,
-    ANSWERED,
-    FAILED
-  }
-
   private final BalancerContext context;
+  private final Endpoint endpoint;
   private final Endpoint peer;
   private final KnownHost host;
-  private final boolean mayFallBack;
+  private final @Nullable Duration fallbackDelay;
   private final Consumer<List<SocketAddress>> onAddresses;
   private final Consumer<ConnectFailure> onFailure;
-  private Phase phase = Phase.PENDING;
-  private @Nullable CompletableFuture<List<SocketAddress>> result; // null unless it is awaited
+  private @Nullable CompletableFuture<LookupResult> awaited; // null unless a result is awaited
+  private @Nullable LookupResult result;
   private @Nullable Timer timer;
   private boolean hasFallenBack;
 
   /**
    * Creates a lookup without starting it.
    *
-   * @param mayFallBack whether the last known addresses are of any use to the attempt
-   * @param onAddresses receives the addresses to try. If it is called a second time, the new
-   *     addresses replace the earlier ones.
+   * @param fallbackDelay how long the lookup may be unanswered before the last known addresses are
+   *     tried, or null if they are of no use to the attempt
+   * @param onAddresses receives the addresses to try. If it is called again, the new addresses
+   *     replace the earlier ones.
    * @param onFailure is called if there is no address to try
    */
   AttemptLookup(
       BalancerContext context,
       Endpoint endpoint,
-      boolean mayFallBack,
+      @Nullable Duration fallbackDelay,
       Consumer<List<SocketAddress>> onAddresses,
       Consumer<ConnectFailure> onFailure) {
     this.context = context;
+    this.endpoint = endpoint;
     this.peer = context.channel().peer(endpoint);
     this.host = context.channel().host(endpoint);
-    this.mayFallBack = mayFallBack;
+    this.fallbackDelay = fallbackDelay;
     this.onAddresses = onAddresses;
     this.onFailure = onFailure;
   }
 
   void start() {
-    CompletableFuture<List<SocketAddress>> started = host.lookUp();
-    result = started;
+    if (context.admission().isCheckingAgain(endpoint)) {
+      context.channel().hosts().forgetFailure(peer); // that failure may be older than the check
+    }
+    CompletableFuture<LookupResult> started = host.lookUp();
+    awaited = started;
     if (!started.isDone()) {
-      Duration wait = host.problem().isPresent() ? Duration.ZERO : FALLBACK_DELAY;
-      timer = context.timers().schedule(this::overdue, wait);
+      Duration wait =
+          fallbackDelay == null ? CHECK_INTERVAL : fallbackDelay.minus(host.unansweredFor());
+      checkAfter(Durations.max(wait, Duration.ZERO));
     }
     deliverResultOf(started);
   }
 
-  private void deliverResultOf(CompletableFuture<List<SocketAddress>> lookup) {
-    var unused =
-        lookup.whenComplete(
-            (found, failure) -> context.synchronization().execute(() -> ended(found, failure)));
+  private void deliverResultOf(CompletableFuture<LookupResult> lookup) {
+    var unused = lookup.thenAccept(ended -> context.synchronization().execute(() -> accept(ended)));
+  }
+
+  private void checkAfter(Duration delay) {
+    Timer.stop(timer);
+    timer = context.timers().schedule(this::overdue, delay);
   }
 
   private void overdue() {
-    CompletableFuture<List<SocketAddress>> awaited = result;
-    if (awaited == null) {
+    CompletableFuture<LookupResult> lookup = awaited;
+    if (lookup == null) {
       return;
     }
-    timer = context.timers().schedule(this::overdue, CHECK_INTERVAL);
-    if (awaited.isDone()) {
-      deliverResultOf(awaited);
+    checkAfter(CHECK_INTERVAL);
+    if (lookup.isDone()) {
+      deliverResultOf(lookup);
       return;
     }
     host.refresh(); // does nothing, unless the lookup has ended without completing the future
@@ -103,24 +110,44 @@ final class AttemptLookup {
     }
   }
 
-  private void ended(@Nullable List<SocketAddress> found, @Nullable Throwable failure) {
-    if (result == null) {
+  /** Continues the attempt with this result, unless the attempt already has a result or is over. */
+  void accept(LookupResult ended) {
+    if (awaited == null) {
       return;
     }
     cancel();
-    phase = found == null ? Phase.FAILED : Phase.ANSWERED;
+    result = ended;
+    Throwable failure = ended.failure();
     List<SocketAddress> known = lastKnownAddresses();
-    if (found != null) {
-      onAddresses.accept(found);
-    } else if (!known.isEmpty() && !(failure instanceof LinkageError)) {
+    if (failure == null) {
+      onAddresses.accept(ended.addresses());
+    } else if (!known.isEmpty() && !ended.isAnswer() && !(failure instanceof LinkageError)) {
       fallBack(known);
     } else {
       onFailure.accept(ConnectFailure.of(status(failure)));
     }
   }
 
+  /**
+   * Called when all addresses have failed. While the lookup is pending and DNS does not count as
+   * failing, that says nothing about the endpoint, because the host may have moved. The attempt
+   * then gets the answer, or the last known addresses again after a short delay.
+   *
+   * @return whether the attempt will get addresses again, and so must not fail yet
+   */
+  boolean retryIfAnswerIsExpected() {
+    if (awaited == null || host.unansweredFor().compareTo(KnownHost.FAILING_AFTER) >= 0) {
+      return false;
+    }
+    hasFallenBack = false;
+    checkAfter(FALLBACK_DELAY);
+    return true;
+  }
+
   private List<SocketAddress> lastKnownAddresses() {
-    return mayFallBack && context.mayUseLastKnownAddresses() ? host.addresses() : List.of();
+    return fallbackDelay != null && context.mayUseLastKnownAddresses()
+        ? host.addresses()
+        : List.of();
   }
 
   private void fallBack(List<SocketAddress> known) {
@@ -130,7 +157,7 @@ final class AttemptLookup {
     }
   }
 
-  private Status status(@Nullable Throwable failure) {
+  private Status status(Throwable failure) {
     if (failure instanceof LinkageError incompatible) {
       return FailureReason.incompatibleLibrary(incompatible);
     }
@@ -142,21 +169,21 @@ final class AttemptLookup {
 
   /** Returns whether the attempt's addresses come from a current answer. */
   boolean isAnswered() {
-    return phase == Phase.ANSWERED;
+    return result != null && result.isAnswer();
   }
 
-  /** Returns whether the attempt has received neither an answer nor a failure. */
-  boolean isPending() {
-    return phase == Phase.PENDING;
+  /** Returns the result that the attempt has received, if any. */
+  Optional<LookupResult> result() {
+    return Optional.ofNullable(result);
   }
 
   /** Stops waiting for the result. The lookup continues, and its answer serves later attempts. */
   void cancel() {
     Timer.stop(timer);
-    CompletableFuture<List<SocketAddress>> awaited = result;
-    result = null;
-    if (awaited != null) {
-      awaited.cancel(false);
+    CompletableFuture<LookupResult> lookup = awaited;
+    awaited = null;
+    if (lookup != null) {
+      lookup.cancel(false);
     }
   }
 }

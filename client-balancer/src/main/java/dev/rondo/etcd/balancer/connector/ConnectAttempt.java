@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.connector;
 
+import dev.rondo.etcd.balancer.dns.KnownHost;
+import dev.rondo.etcd.balancer.dns.LookupResult;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
@@ -12,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * address does not hold up the others (as in RFC 8305, "Happy Eyeballs").
  *
  * <p>If DNS is slow or failing, the attempt tries the host's last known addresses; see {@link
- * AttemptLookup}. If the answer arrives during the attempt, it replaces those addresses.
+ * AttemptLookup}. If the answer arrives during the attempt, it replaces those addresses. A
+ * connection that is made before the answer is {@linkplain ProvisionalMembers provisional}.
  *
  * <p>If the host has only one address and the server there does not respond, further connections to
  * that address may be opened in the same staggered way. The address may belong to a load balancer
@@ -110,7 +114,24 @@ final class ConnectAttempt {
     this.proxy = context.channel().settings().proxy();
     this.lookup =
         new AttemptLookup(
-            context, pool.endpoint(), goal != ConnectGoal.NEW_ADDRESS, this::connect, this::fail);
+            context, pool.endpoint(), fallbackDelay(pool, goal), this::connect, this::fail);
+  }
+
+  /**
+   * Returns how long to wait for DNS before the last known addresses are tried, or null if they are
+   * never tried. The search waits longer once DNS has confirmed one of the endpoint's connections.
+   * Otherwise, a slow DNS server that rotates its addresses would make it add and drop members
+   * endlessly.
+   */
+  private static @Nullable Duration fallbackDelay(EndpointPool pool, ConnectGoal goal) {
+    return switch (goal) {
+      case SOLE_CONNECTION -> AttemptLookup.FALLBACK_DELAY;
+      case FURTHER_MEMBER ->
+          pool.confirmedMembers().isEmpty()
+              ? AttemptLookup.FALLBACK_DELAY
+              : KnownHost.FAILING_AFTER;
+      case NEW_ADDRESS -> null;
+    };
   }
 
   /** Makes this attempt start {@link SpareAttempts}. Must be called before {@link #start}. */
@@ -135,9 +156,16 @@ final class ConnectAttempt {
     return !lookup.isAnswered();
   }
 
-  /** Returns whether the host lookup is still running, or was when the attempt ended. */
-  boolean isLookupPending() {
-    return lookup.isPending();
+  /**
+   * Returns the result of the host lookup; empty if it is pending, or was when the attempt ended.
+   */
+  Optional<LookupResult> lookupResult() {
+    return lookup.result();
+  }
+
+  /** Continues with the result of a lookup that has just ended, instead of waiting for another. */
+  void useLookupResult(LookupResult result) {
+    lookup.accept(result);
   }
 
   /** Tries these addresses, in place of any addresses that the lookup has provided before. */
@@ -223,6 +251,9 @@ final class ConnectAttempt {
       pool.addresses().tried(attempt.address());
     }
     owner.connected(made, report);
+    if (usesLastKnownAddresses()) {
+      pool.markProvisional(made.connection(), attempt.address());
+    }
   }
 
   /**
@@ -236,7 +267,7 @@ final class ConnectAttempt {
     }
     if (!untried.isEmpty()) {
       tryNext();
-    } else if (tried.isEmpty()) {
+    } else if (tried.isEmpty() && !lookup.retryIfAnswerIsExpected()) {
       fail(failure);
     }
   }

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.connector.ConnectorPhase.Replacing;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Resting;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.KnownHost;
+import dev.rondo.etcd.balancer.dns.LookupResult;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -26,10 +27,10 @@ import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -76,10 +77,14 @@ public final class EndpointConnector
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
   private final KnownHost host;
-  private final Runnable onLateAnswer;
+  private final Consumer<LookupResult> onLookupResult;
 
   private ConnectorPhase phase = Resting.NEW;
   private @Nullable ConnectFailure lastFailure; // cleared when an attempt succeeds
+  // Like lastFailure, but ignores attempts that have failed before their lookup had a result.
+  private @Nullable ConnectFailure conclusiveFailure;
+  private boolean
+      awaitsLookup; // true if the last attempt has failed before its lookup had a result
   // A failed handshake is retried with the JDK's TLS implementation only once for each bundle.
   private @Nullable CredentialBundle retriedWithJdk;
   private long connectedUntil; // the time of the last disconnect, or else of the creation
@@ -106,8 +111,8 @@ public final class EndpointConnector
             List.of(),
             Optional.empty());
     this.host = channel.host(endpoint);
-    this.onLateAnswer = () -> context.synchronization().execute(this::tryNewAddresses);
-    host.addUser(onLateAnswer);
+    this.onLookupResult = result -> context.synchronization().execute(() -> lookupEnded(result));
+    host.addUser(onLookupResult);
   }
 
   @Override
@@ -126,15 +131,22 @@ public final class EndpointConnector
   }
 
   /**
-   * Handles an answer from DNS that has arrived after its attempt had ended. Working connections
-   * are kept, and {@code MemberSearch} tries the new addresses if a member is missing.
+   * Handles the result of any lookup of the host. If the endpoint has to connect because of that
+   * result, the new attempt uses it. With a new lookup, an attempt would only fall back again if
+   * DNS is always slow.
    */
-  private void tryNewAddresses() {
-    List<SocketAddress> addresses = host.addresses();
-    if (phase != Resting.CLOSED && !addresses.isEmpty()) {
-      pool.addresses().update(addresses);
-      retryNow();
-      context.onChange().run();
+  private void lookupEnded(LookupResult result) {
+    boolean wasConnected = isConnected();
+    if (result.isAnswer()) {
+      pool.answerReceived(result.addresses());
+    }
+    boolean isAwaited = awaitsLookup && phase instanceof BackingOff;
+    if (isAwaited) {
+      connect();
+    }
+    ConnectAttempt attempt = phase.attempt();
+    if (attempt != null && (isAwaited || (wasConnected && !isConnected()))) {
+      attempt.useLookupResult(result);
     }
   }
 
@@ -149,7 +161,7 @@ public final class EndpointConnector
 
   @Override
   public boolean mayHaveLeader() {
-    return pool.members().stream()
+    return pool.confirmedMembers().stream()
         .anyMatch(member -> !member.connection().health().isLeaderlessByLastReport());
   }
 
@@ -167,8 +179,8 @@ public final class EndpointConnector
   @Override
   public Optional<ClusterIdMismatchException> rejection() {
     return !isConnected()
-            && lastFailure != null
-            && lastFailure.status().getCause() instanceof ClusterIdMismatchException mismatch
+            && conclusiveFailure != null
+            && conclusiveFailure.status().getCause() instanceof ClusterIdMismatchException mismatch
             && !mismatch.isAtLastKnownAddress()
         ? Optional.of(mismatch)
         : Optional.empty();
@@ -251,8 +263,9 @@ public final class EndpointConnector
   @Override
   public void connected(MonitoredConnection made, @Nullable MemberReport report) {
     List<ConnectedMember> before = pool.clear(REPLACED);
-    context.admission().attemptEnded(endpoint);
+    context.admission().attemptEnded(endpoint, scheduler.nanoTime());
     lastFailure = null;
+    conclusiveFailure = null;
     hasUsedQuickSpares = false;
     backoff.reset();
     ConnectedMember member = pool.add(made, report);
@@ -280,11 +293,13 @@ public final class EndpointConnector
       connect();
       return;
     }
-    // While the lookup is pending, the host may still lead to the client's cluster at a new
-    // address.
-    ConnectAttempt attempt = phase.attempt();
-    if (attempt == null || !attempt.isLookupPending()) {
-      context.admission().attemptEnded(endpoint);
+    // While the lookup is pending, the host may still lead anywhere at a new address.
+    Optional<LookupResult> lookup =
+        Optional.ofNullable(phase.attempt()).flatMap(ConnectAttempt::lookupResult);
+    awaitsLookup = lookup.isEmpty();
+    if (lookup.isPresent()) {
+      conclusiveFailure = reason;
+      context.admission().attemptEnded(endpoint, lookup.get().startedAt());
     }
     ConnectFailure why =
         new ConnectFailure(reason.kind(), credentials.explain(reason.status(), scheduler.now()));
@@ -372,6 +387,7 @@ public final class EndpointConnector
     ConnectAttempt attempt = started == null ? newAttempt() : started;
     Timer.stop(phase.retry());
     connectedUntil = scheduler.nanoTime();
+    conclusiveFailure = why;
     disconnected(why);
     enter(new Connecting(attempt));
     context.leaders().memberDisconnected(report);
@@ -407,7 +423,7 @@ public final class EndpointConnector
    * but streams are evicted.
    */
   public void close() {
-    host.removeUser(onLateAnswer);
+    host.removeUser(onLookupResult);
     stopTrying(REMOVED);
     List<ConnectedMember> last = pool.clear(REMOVED);
     leavePhase();

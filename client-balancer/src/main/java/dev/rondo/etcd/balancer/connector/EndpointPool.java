@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.search.SearchedEndpoint;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +44,9 @@ public final class EndpointPool implements SearchedEndpoint {
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription(
           "the connection is not needed, because another connection is used instead");
+  private static final Status WITHDRAWN =
+      Status.UNAVAILABLE.withDescription(
+          "DNS no longer lists the last known address of the host; reconnecting");
 
   /**
    * Is notified when the pool's members change, except for the changes that the listener makes
@@ -67,6 +71,7 @@ public final class EndpointPool implements SearchedEndpoint {
   private final BalancerContext context;
   private final GrowingTimeout connectTimeout;
   private final AddressRotation addresses = new AddressRotation();
+  private final ProvisionalMembers provisional = new ProvisionalMembers();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
   private final List<EndpointConnection> abandoned = new ArrayList<>(); // may still be open
   private final Set<Long> everReachedMembers = new HashSet<>();
@@ -152,6 +157,43 @@ public final class EndpointPool implements SearchedEndpoint {
     searchFailure = null;
     members = Stream.concat(members.stream(), Stream.of(member)).toList();
     return member;
+  }
+
+  /** Records that a connection was made at a last known address, if the pool has accepted it. */
+  void markProvisional(EndpointConnection connection, SocketAddress address) {
+    ConnectedMember member = memberOf(connection).orElse(null);
+    if (member != null) {
+      provisional.add(member, address);
+      context.channel().host(endpoint).refresh(); // an answer may have ended the retries already
+    }
+  }
+
+  /** Returns the members that are not {@linkplain ProvisionalMembers provisional}. */
+  List<ConnectedMember> confirmedMembers() {
+    return members.stream().filter(member -> !provisional.contains(member)).toList();
+  }
+
+  /**
+   * Confirms the provisional members whose address an answer from DNS lists, and disconnects the
+   * other provisional members. Calls in flight may complete on their connections.
+   */
+  void answerReceived(List<SocketAddress> answer) {
+    if (provisional.isEmpty()) {
+      return;
+    }
+    addresses.update(answer);
+    ProvisionalMembers.Decision decision = provisional.decide(answer);
+    for (ConnectedMember member : decision.withdrawn()) {
+      disconnect(member.connection(), ConnectFailure.of(WITHDRAWN));
+    }
+    decision.withdrawn().forEach(member -> member.connection().retire(WITHDRAWN));
+    for (ConnectedMember member : decision.confirmed()) {
+      MemberReport report = member.report();
+      if (report != null) { // the member now counts as evidence of where the endpoint leads
+        context.admission().check(endpoint, report, /* isAlone= */ false, admitted -> {});
+      }
+    }
+    context.onChange().run();
   }
 
   /** Adds an additional member that the search has found, and notifies the balancer. */
@@ -252,7 +294,9 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   private void reportReceived(ConnectedMember member, MemberReport report) {
-    if (members.contains(member)) {
+    if (provisional.contains(member) && report.clusterId() != 0) {
+      checked(member, report, context.admission().checkAtLastKnownAddress(report));
+    } else if (members.contains(member)) {
       boolean isAlone = members.size() == 1;
       context.admission().check(endpoint, report, isAlone, why -> checked(member, report, why));
     }
@@ -285,7 +329,7 @@ public final class EndpointPool implements SearchedEndpoint {
   List<ConnectedMember> clear(Status why) {
     List<ConnectedMember> before = members;
     stopLooking(why);
-    members = List.of();
+    remove(before);
     losses.clear();
     return before;
   }
@@ -293,6 +337,7 @@ public final class EndpointPool implements SearchedEndpoint {
   /** Removes these members. The caller must close their connections. */
   private void remove(List<ConnectedMember> gone) {
     members = members.stream().filter(member -> !gone.contains(member)).toList();
+    provisional.removeAll(gone);
   }
 
   /** Cancels all attempts to find additional members. */

@@ -62,6 +62,7 @@ public final class DnsClient implements AutoCloseable {
 
   private final DnsServers servers;
   private final FailedLookups failedLookups = new FailedLookups();
+  private final ErrorResponseCounter errorResponses = new ErrorResponseCounter();
   private final LongSupplier nanoTime;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private @Nullable EventLoopGroup loops; // guarded by this
@@ -103,9 +104,18 @@ public final class DnsClient implements AutoCloseable {
     }
   }
 
+  /** Makes the next lookup of {@code host} send a query, even if a lookup has just failed. */
+  void forgetFailure(String host) {
+    failedLookups.remove(host);
+  }
+
   private List<InetAddress> queryAddresses(String host) throws UnknownHostException {
+    long errorsBefore = errorResponses.count();
     try {
       return await(resolver -> resolver.resolveAll(host), MAX_DURATION.toNanos());
+    } catch (UnknownHostException e) {
+      boolean isEmptyAnswer = e.getCause() == null && errorResponses.count() == errorsBefore;
+      throw isEmptyAnswer ? new EmptyAnswerException(host) : e;
     } catch (DnsException e) {
       var unknown = new UnknownHostException(host + ": " + e.getMessage());
       unknown.initCause(e);
@@ -281,6 +291,7 @@ public final class DnsClient implements AutoCloseable {
             .nameServerProvider(servers)
             .queryTimeoutMillis(QUERY_TIMEOUT.toMillis())
             .hostsFileEntriesResolver((name, types) -> null) // HostLookup reads the hosts file
+            .dnsQueryLifecycleObserverFactory(question -> errorResponses)
             .resolveCache(cache)
             .cnameCache(NoopDnsCnameCache.INSTANCE)
             .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)

@@ -52,6 +52,12 @@ public final class HostLookup {
                     && error.getCode().equals(DnsResponseCode.NXDOMAIN));
   }
 
+  /** Returns whether DNS says that the name does not exist, or exists without an address. */
+  static boolean hasNoAddress(Throwable failure) {
+    return isNoSuchName(failure)
+        || Stream.of(failure.getSuppressed()).anyMatch(EmptyAnswerException.class::isInstance);
+  }
+
   /** Describes in a few words how DNS has failed. The text is the same for similar failures. */
   static String dnsFailure(UnknownHostException failure) {
     for (Throwable dns : failure.getSuppressed()) {
@@ -62,6 +68,11 @@ public final class HostLookup {
       }
     }
     return "the lookup returned no address";
+  }
+
+  /** Makes the next lookup of the endpoint's host ask DNS, even if a lookup has just failed. */
+  public void forgetFailure(Endpoint endpoint) {
+    dns.forgetFailure(endpoint.host());
   }
 
   /** Returns at least one address, in the order in which they should be tried. */

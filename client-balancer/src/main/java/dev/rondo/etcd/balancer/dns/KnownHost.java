@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
  * failing for it. All callers share the lookup that is in flight, so a silent DNS server blocks at
  * most one thread for each endpoint. Thread-safe.
  *
- * <p>Each answer replaces the addresses. The answer that the name does not exist (NXDOMAIN) clears
- * them, because the host has then given up its addresses. Any other failure keeps them.
+ * <p>Each answer replaces the addresses. An empty answer, or the answer that the name does not
+ * exist (NXDOMAIN), clears them, because the host has then given up its addresses. Any other
+ * failure keeps them.
  */
 public final class KnownHost {
   /** How long a lookup may be unanswered before DNS is reported as failing. */
-  private static final Duration FAILING_AFTER = Duration.ofSeconds(3);
+  public static final Duration FAILING_AFTER = Duration.ofSeconds(3);
 
   /**
    * The delay before a failed lookup is repeated in the background. Without these lookups, an
@@ -33,31 +34,23 @@ public final class KnownHost {
    */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-  /**
-   * How long a result that came too late for its connection attempt is kept for the next attempt.
-   * If DNS is always slower than the attempts, no attempt would otherwise get a result.
-   */
-  private static final Duration LATE_RESULT_LIFETIME = Duration.ofSeconds(1);
-
   /** Makes the actual lookups. */
   public interface Resolver {
     /** Starts a lookup without blocking, and completes {@code result} with its outcome. */
     void resolve(Endpoint endpoint, CompletableFuture<List<SocketAddress>> result);
   }
 
-  private record LateResult(CompletableFuture<List<SocketAddress>> result, long arrivedAt) {}
-
   private final Endpoint endpoint;
   private final Resolver resolver;
   private final Scheduler scheduler;
   private final DnsOutageLog outages;
-  private final List<Runnable> users = new CopyOnWriteArrayList<>();
+  private final List<Consumer<LookupResult>> users = new CopyOnWriteArrayList<>();
 
   // The following fields are guarded by this. The volatile fields may be read without the lock.
-  private final List<CompletableFuture<List<SocketAddress>>> waiting = new ArrayList<>();
+  private final List<CompletableFuture<LookupResult>> waiting = new ArrayList<>();
   private CompletableFuture<List<SocketAddress>> latest =
       CompletableFuture.completedFuture(List.of());
-  private @Nullable LateResult late;
+  private long latestStartedAt;
   private @Nullable Timer timer; // reports a silent lookup, or repeats a failed lookup
   private boolean wasResolved;
   private volatile List<SocketAddress> addresses = List.of();
@@ -71,20 +64,20 @@ public final class KnownHost {
   }
 
   /**
-   * Marks the host as in use. Outages are logged, and failed lookups are repeated, only while the
-   * host has a user.
+   * Marks the host as in use. Problems are recorded, and failed lookups are repeated, only while
+   * the host has a user.
    *
-   * @param onLateAnswer runs on any thread when an answer for which no caller was waiting any more
-   *     has changed the {@link #addresses}
+   * @param onResult receives the result of every lookup, on any thread
    */
-  public void addUser(Runnable onLateAnswer) {
-    users.add(onLateAnswer);
+  public void addUser(Consumer<LookupResult> onResult) {
+    users.add(onResult);
   }
 
   /** Removes a user. The addresses are kept. */
-  public synchronized void removeUser(Runnable onLateAnswer) {
-    users.remove(onLateAnswer);
+  public synchronized void removeUser(Consumer<LookupResult> onResult) {
+    users.remove(onResult);
     if (!isInUse()) {
+      problem = null;
       outages.remove(this);
     }
   }
@@ -98,14 +91,14 @@ public final class KnownHost {
     return addresses;
   }
 
-  /** Removes one of the last known addresses. A later answer may add the address again. */
-  public synchronized void forget(SocketAddress address) {
-    addresses = addresses.stream().filter(each -> !each.equals(address)).toList();
-  }
-
   /** Returns a clause that says that DNS is slow or failing for this host, if that is the case. */
   public Optional<String> problem() {
     return Optional.ofNullable(problem);
+  }
+
+  /** Returns how long the lookup in flight has been unanswered; zero if there is no such lookup. */
+  public synchronized Duration unansweredFor() {
+    return latest.isDone() ? Duration.ZERO : scheduler.since(latestStartedAt);
   }
 
   /** Records that a caller has stopped waiting for the lookup in flight. */
@@ -119,14 +112,9 @@ public final class KnownHost {
    * Returns the result of the lookup in flight, or of a new lookup. A caller that no longer needs
    * the result cancels the future, which does not stop the lookup.
    */
-  public CompletableFuture<List<SocketAddress>> lookUp() {
-    var result = new CompletableFuture<List<SocketAddress>>();
+  public CompletableFuture<LookupResult> lookUp() {
+    var result = new CompletableFuture<LookupResult>();
     synchronized (this) {
-      LateResult kept = late;
-      late = null;
-      if (kept != null && scheduler.since(kept.arrivedAt()).compareTo(LATE_RESULT_LIFETIME) < 0) {
-        return kept.result();
-      }
       waiting.removeIf(CompletableFuture::isDone);
       waiting.add(result);
     }
@@ -137,12 +125,17 @@ public final class KnownHost {
   /** Starts a lookup, unless a lookup is in flight. */
   public void refresh() {
     var lookup = new CompletableFuture<List<SocketAddress>>();
-    var unused = lookup.whenComplete((found, failure) -> ended(lookup, found, failure));
+    long now = scheduler.nanoTime();
+    var unused =
+        lookup.whenComplete(
+            (found, failure) ->
+                ended(new LookupResult(now, found == null ? List.of() : found, failure)));
     synchronized (this) {
       if (!latest.isDone()) {
         return;
       }
       latest = lookup;
+      latestStartedAt = now;
     }
     try {
       resolver.resolve(endpoint, lookup);
@@ -156,66 +149,50 @@ public final class KnownHost {
     }
   }
 
+  /** Logs nothing, because the lookup may still succeed, for example in the JDK's resolver. */
   private synchronized void checkSilence(CompletableFuture<?> lookup) {
     if (!lookup.isDone()) {
       failing("no answer within " + DurationText.of(FAILING_AFTER));
     }
   }
 
-  private void ended(
-      CompletableFuture<List<SocketAddress>> lookup,
-      @Nullable List<SocketAddress> found,
-      @Nullable Throwable failure) {
-    List<CompletableFuture<List<SocketAddress>>> callers;
-    boolean hasLateAddresses;
+  private void ended(LookupResult result) {
+    List<CompletableFuture<LookupResult>> callers;
     synchronized (this) {
       waiting.removeIf(CompletableFuture::isDone);
       callers = List.copyOf(waiting);
-      boolean isLate = callers.isEmpty() && problem != null;
-      late = isLate ? new LateResult(lookup, scheduler.nanoTime()) : null;
-      hasLateAddresses =
-          isLate && found != null && !Set.copyOf(found).equals(Set.copyOf(addresses));
-      record(found, failure);
-    }
-    for (CompletableFuture<List<SocketAddress>> caller : callers) {
-      if (failure == null) {
-        caller.complete(found);
-      } else {
-        caller.completeExceptionally(failure);
-      }
-    }
-    if (hasLateAddresses) {
-      users.forEach(Runnable::run);
-    }
-  }
-
-  private void record(@Nullable List<SocketAddress> found, @Nullable Throwable failure) {
-    if (found != null) {
-      wasResolved = true;
-      answered(found);
-    } else if (failure instanceof UnknownHostException unknown) {
-      if (HostLookup.isNoSuchName(unknown)) {
-        answered(List.of());
+      if (result.isAnswer()) {
+        answered(result.addresses());
       } else if (wasResolved || HostLookup.mayBlock(endpoint)) { // not a malformed IP address
-        failing(HostLookup.dnsFailure(unknown));
+        failed(result.failure());
       }
     }
-    if (problem != null) {
-      schedule(RETRY_DELAY, this::retry);
-    }
+    callers.forEach(caller -> caller.complete(result));
+    users.forEach(user -> user.accept(result));
   }
 
   private void answered(List<SocketAddress> found) {
+    wasResolved |= !found.isEmpty();
     addresses = found;
     problem = null;
     Timer.stop(timer);
     outages.answered(this);
   }
 
+  private void failed(@Nullable Throwable failure) {
+    if (failure instanceof UnknownHostException unknown) {
+      String reason = HostLookup.dnsFailure(unknown);
+      failing(reason);
+      if (wasResolved && isInUse()) {
+        outages.failed(this, endpoint.host(), reason);
+      }
+    }
+    schedule(RETRY_DELAY, this::retry);
+  }
+
   private void failing(String reason) {
-    problem = "DNS is failing for " + endpoint.host() + " (" + reason + ")";
-    if (wasResolved && isInUse()) {
-      outages.failed(this, endpoint.host(), reason);
+    if (isInUse()) {
+      problem = "DNS is failing for " + endpoint.host() + " (" + reason + ")";
     }
   }
 

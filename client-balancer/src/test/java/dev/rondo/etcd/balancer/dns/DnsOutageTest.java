@@ -98,6 +98,19 @@ class DnsOutageTest {
     }
   }
 
+  @Test
+  void forgetsTheAddressOfANameWhoseAnswerIsEmpty() {
+    try (Connection connection = connect()) {
+      dns.records(new DnsRecords().noService(HOST)); // the name exists, but has no address
+
+      path.cut();
+
+      awaitReason(connection, "cannot resolve host " + HOST);
+      assertThat(status(connection).reason()).doesNotContain("DNS is failing");
+      assertThat(path.accepted()).isOne();
+    }
+  }
+
   private static boolean isNoSuchName(EndpointStatus status) {
     return status
         .lastFailure()
@@ -120,7 +133,7 @@ class DnsOutageTest {
       path.retarget("127.0.0.1", stranger.port());
       path.cut();
 
-      awaitReason(connection, "cannot resolve host " + HOST);
+      awaitReason(connection, "does not report its cluster ID", "DNS is failing");
       assertThat(stranger.received(MaintenanceGrpc.getStatusMethod())).isNotEmpty();
       assertThat(status(connection).state()).isNotEqualTo(State.CONNECTED);
     }

@@ -59,7 +59,8 @@ class DnsOutageRecoveryTest {
                 () ->
                     assertThat(etcd.connection().endpoints())
                         .allMatch(status -> status.reason().contains("DNS is failing")));
-        assertThat(log.text()).containsOnlyOnce("Check the DNS servers");
+        await()
+            .untilAsserted(() -> assertThat(log.text()).containsOnlyOnce("Check the DNS servers"));
       }
     }
   }
