@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,9 @@ import org.slf4j.Logger;
  * </ul>
  *
  * <p>A member that the client has reached without a current answer from DNS never causes a switch,
- * and delays one only while it is connected; see {@link #checkAtLastKnownAddress}.
+ * and prevents one only while it is connected; see {@link #checkAtLastKnownAddress}. If DNS fails
+ * during the final check, that check tries the last known addresses, which can take a connect
+ * timeout.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -211,9 +214,14 @@ public final class ClusterAdmission {
     }
   }
 
-  /** Returns whether the final check before a switch is waiting for an attempt at this endpoint. */
-  public boolean isCheckingAgain(Endpoint endpoint) {
-    return finalCheck != null && finalCheck.untried().contains(endpoint);
+  /**
+   * Returns when the final check before a switch began, in the scheduler's nanoseconds, if that
+   * check is waiting for an attempt at this endpoint.
+   */
+  public OptionalLong finalCheckStart(Endpoint endpoint) {
+    return finalCheck != null && finalCheck.untried().contains(endpoint)
+        ? OptionalLong.of(finalCheck.startedAt())
+        : OptionalLong.empty();
   }
 
   private void startVote() {

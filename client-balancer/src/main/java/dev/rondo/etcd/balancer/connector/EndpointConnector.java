@@ -83,8 +83,8 @@ public final class EndpointConnector
   private @Nullable ConnectFailure lastFailure; // cleared when an attempt succeeds
   // Like lastFailure, but ignores attempts that have failed before their lookup had a result.
   private @Nullable ConnectFailure conclusiveFailure;
-  private boolean
-      awaitsLookup; // true if the last attempt has failed before its lookup had a result
+  // True if the last attempt has failed before its lookup had a result.
+  private boolean awaitsLookup;
   // A failed handshake is retried with the JDK's TLS implementation only once for each bundle.
   private @Nullable CredentialBundle retriedWithJdk;
   private long connectedUntil; // the time of the last disconnect, or else of the creation

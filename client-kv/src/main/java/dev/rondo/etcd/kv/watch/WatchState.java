@@ -7,9 +7,10 @@ public enum WatchState {
   /** The watch is connected, and is receiving changes. */
   ACTIVE,
   /**
-   * The watch is connected, but its member has not confirmed for 2 s that it is up to date, and the
-   * watch cannot fail over: either no other member does better, or a compaction keeps the watch
-   * from resuming elsewhere. Changes may arrive late or not at all; see {@link Watch#staleness}.
+   * The watch is connected, but its member has left a watch heartbeat unanswered for 2 s, or the
+   * watch's stream has lagged for that long, and the watch cannot fail over: either no other member
+   * does better, or a compaction keeps the watch from resuming elsewhere. Changes may arrive late
+   * or not at all; see {@link Watch#staleness}.
    */
   STALE,
   /** The watch has lost its stream to etcd, and the client is trying to resume it. */

@@ -147,6 +147,21 @@ class ClusterCheckWithoutDnsTest {
     assertThat(scenario.hasSwitched()).isTrue();
   }
 
+  @Test
+  void theFinalCheckDoesNotWaitForAnOlderLookup() {
+    scenario.connect(scenario.builder().allowNewCluster(true), "m0", "m1", "m2");
+    scenario.dnsByHost.put("m0", Dns.SILENT);
+    scenario.member(0).kill();
+    cluster.advance(ofSeconds(1));
+
+    process.route(scenario.member(1).endpoint(), scenario.foreign.get(1));
+    process.route(scenario.member(2).endpoint(), scenario.foreign.get(2));
+
+    assertThat(cluster.runUntil("the client switches", scenario::hasSwitched))
+        .as("one lookup, not two in a row")
+        .isLessThan(ofMillis(Dns.SILENT.millis + 2_000));
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"SERVFAIL", "SILENT"})
   void keepsTryingALastKnownAddressAtWhichAnotherClusterHasAnswered(Dns fault) {
