@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * server's limit on concurrent streams, the event loop, the server's certificates, a GOAWAY, and
  * the socket reads. gRPC shows Netty's objects only to the channel credentials, so the view is
  * filled in by a {@link NegotiationHook}.
+ *
+ * <p>The view always describes the first connection of its subchannel. gRPC makes the subchannel
+ * connect again if a call picks it just after a GOAWAY, but the client does not use that second
+ * connection.
  */
 public final class NettyView {
   private static final Attributes.Key<NettyView> KEY =
@@ -120,7 +124,7 @@ public final class NettyView {
   private static ChannelHandler observe(GrpcHttp2ConnectionHandler grpc, ChannelHandler next) {
     MessageMemory.configure(grpc);
     NettyView view = grpc.getEagAttributes().get(KEY);
-    if (view == null) {
+    if (view == null || view.connection != null) {
       return next;
     }
     view.connection = grpc.connection();
