@@ -174,7 +174,7 @@ public final class KnownHost {
   private void ended(CompletableFuture<?> lookup, LookupResult result) {
     List<CompletableFuture<LookupResult>> callers;
     synchronized (this) {
-      if (lookup.equals(abandoned)) {
+      if (lookup == abandoned) {
         abandoned = null;
         return;
       }

@@ -10,6 +10,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolver;
 import io.grpc.Server;
+import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -82,7 +83,8 @@ class NettyViewTest {
 
         @Override
         public void start(Listener2 listener) {
-          listener.onAddresses(List.of(address), Attributes.EMPTY);
+          StatusOr<List<EquivalentAddressGroup>> found = StatusOr.fromValue(List.of(address));
+          listener.onResult(ResolutionResult.newBuilder().setAddressesOrError(found).build());
         }
 
         @Override
