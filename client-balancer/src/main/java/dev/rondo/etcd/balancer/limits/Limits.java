@@ -229,9 +229,10 @@ public record Limits(
    * The longest time for which new writes wait for a new leader after the current leader has begun
    * to shut down. The leader drops the writes that followers forward to it while it transfers the
    * leadership. That transfer normally ends within 100 ms, but other clients can delay it by
-   * seconds, and the cluster works normally until then.
+   * seconds, and the cluster works normally until then. In that case the whole wait is wasted, so
+   * it is only slightly longer than a normal transfer.
    */
-  public static final long HANDOVER = millis(300);
+  public static final long HANDOVER = millis(150);
 
   /**
    * How long a quorum probe must be unanswered before the client also checks whether the member is

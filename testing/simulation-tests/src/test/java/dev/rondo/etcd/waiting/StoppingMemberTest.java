@@ -86,11 +86,11 @@ class StoppingMemberTest {
     start(3, policy);
     TimedPuts puts = new TimedPuts(cluster, process, etcd.kv(), ofMillis(2));
 
-    cluster.leader().stop(ofMillis(150));
+    cluster.leader().stop(ofMillis(100));
     cluster.advance(ofMillis(500));
 
     assertThat(puts.stop()).isEmpty();
-    assertThat(puts.longest()).isLessThan(ofMillis(250));
+    assertThat(puts.longest()).isLessThan(ofMillis(200));
   }
 
   @ParameterizedTest
@@ -103,7 +103,7 @@ class StoppingMemberTest {
     var put = etcd.kv().async().put("key", "value");
 
     assertThat(cluster.time(() -> etcd.kv().get("key"))).isLessThan(ofMillis(10));
-    assertThat(cluster.time(() -> cluster.await(put))).isBetween(ofMillis(280), ofMillis(305));
+    assertThat(cluster.time(() -> cluster.await(put))).isBetween(ofMillis(130), ofMillis(155));
   }
 
   @Test
