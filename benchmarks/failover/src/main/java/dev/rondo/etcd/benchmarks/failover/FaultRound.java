@@ -148,7 +148,7 @@ final class FaultRound {
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     EtcdMember leader = cluster().awaitLeader();
-    ProcessorLoad load = ProcessorLoad.during(before);
+    ProcessorLoad load = ProcessorLoad.during(before.plus(faultOffset()));
     if (cluster().awaitLeader() != leader
         || (victim == leader) != (scenario.role() == MemberRole.LEADER)) {
       throw new IllegalStateException("the leader has changed before the fault");
@@ -168,6 +168,16 @@ final class FaultRound {
             System.nanoTime());
     haltCalls();
     return evaluate(timeline, firstWrites, load.withFault());
+  }
+
+  /**
+   * Returns a delay of less than a second, which differs from round to round. How soon a client
+   * notices a fault depends on the time until its next heartbeat. With a fixed delay, a client
+   * would be lucky or unlucky in every round. Steps of 618 ms (the golden ratio) spread any number
+   * of rounds almost evenly over the second.
+   */
+  private Duration faultOffset() {
+    return Duration.ofMillis(Math.floorMod(number * 618, 1000));
   }
 
   private void haltCalls() throws IOException {
