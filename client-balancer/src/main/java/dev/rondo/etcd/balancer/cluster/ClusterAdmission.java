@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -214,14 +213,9 @@ public final class ClusterAdmission {
     }
   }
 
-  /**
-   * Returns when the final check before a switch began, in the scheduler's nanoseconds, if that
-   * check is waiting for an attempt at this endpoint.
-   */
-  public OptionalLong finalCheckStart(Endpoint endpoint) {
-    return finalCheck != null && finalCheck.untried().contains(endpoint)
-        ? OptionalLong.of(finalCheck.startedAt())
-        : OptionalLong.empty();
+  /** Returns whether the final check before a switch is waiting for an attempt at this endpoint. */
+  public boolean isCheckingAgain(Endpoint endpoint) {
+    return finalCheck != null && finalCheck.untried().contains(endpoint);
   }
 
   private void startVote() {

@@ -70,7 +70,9 @@ final class AttemptLookup {
   }
 
   void start() {
-    context.admission().finalCheckStart(endpoint).ifPresent(this::disregardLookupsBefore);
+    if (context.admission().isCheckingAgain(endpoint)) {
+      context.channel().hosts().forgetFailure(peer); // that failure may be older than the check
+    }
     CompletableFuture<LookupResult> started = host.lookUp();
     awaited = started;
     if (!started.isDone()) {
@@ -79,12 +81,6 @@ final class AttemptLookup {
       checkAfter(Durations.max(wait, Duration.ZERO));
     }
     deliverResultOf(started);
-  }
-
-  /** Makes sure that the final check gets a new lookup, because an older one does not count. */
-  private void disregardLookupsBefore(long time) {
-    context.channel().hosts().forgetFailure(peer);
-    host.abandonLookupBefore(time);
   }
 
   private void deliverResultOf(CompletableFuture<LookupResult> lookup) {

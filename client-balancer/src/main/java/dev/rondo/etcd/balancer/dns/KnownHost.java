@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the host of one endpoint, remembers its last known addresses, and records whether DNS is
- * failing for it. All callers share the lookup that is in flight, so a silent DNS server blocks one
- * thread for each endpoint, and a second one after {@link #abandonLookupBefore}. Thread-safe.
+ * failing for it. All callers share the lookup that is in flight, so a silent DNS server blocks at
+ * most one thread for each endpoint. Thread-safe.
  *
  * <p>Each answer replaces the addresses. An empty answer, or the answer that the name does not
  * exist (NXDOMAIN), clears them, because the host has then given up its addresses. Any other
@@ -51,7 +51,6 @@ public final class KnownHost {
   private CompletableFuture<List<SocketAddress>> latest =
       CompletableFuture.completedFuture(List.of());
   private long latestStartedAt;
-  private @Nullable CompletableFuture<?> abandoned; // a running lookup whose result is ignored
   private @Nullable Timer timer; // reports a silent lookup, or repeats a failed lookup
   private boolean wasResolved;
   private volatile List<SocketAddress> addresses = List.of();
@@ -123,20 +122,6 @@ public final class KnownHost {
     return result;
   }
 
-  /**
-   * Abandons the lookup in flight if it started before this time, so that the next call of {@link
-   * #lookUp} starts a new lookup. A lookup cannot be interrupted, so this method does nothing while
-   * an earlier abandoned lookup is still running.
-   *
-   * @param time a time in the scheduler's nanoseconds
-   */
-  public synchronized void abandonLookupBefore(long time) {
-    if (abandoned == null && !latest.isDone() && latestStartedAt - time < 0) {
-      abandoned = latest;
-      latest = CompletableFuture.completedFuture(List.of());
-    }
-  }
-
   /** Starts a lookup, unless a lookup is in flight. */
   public void refresh() {
     var lookup = new CompletableFuture<List<SocketAddress>>();
@@ -144,7 +129,7 @@ public final class KnownHost {
     var unused =
         lookup.whenComplete(
             (found, failure) ->
-                ended(lookup, new LookupResult(now, found == null ? List.of() : found, failure)));
+                ended(new LookupResult(now, found == null ? List.of() : found, failure)));
     synchronized (this) {
       if (!latest.isDone()) {
         return;
@@ -171,13 +156,9 @@ public final class KnownHost {
     }
   }
 
-  private void ended(CompletableFuture<?> lookup, LookupResult result) {
+  private void ended(LookupResult result) {
     List<CompletableFuture<LookupResult>> callers;
     synchronized (this) {
-      if (lookup == abandoned) {
-        abandoned = null;
-        return;
-      }
       waiting.removeIf(CompletableFuture::isDone);
       callers = List.copyOf(waiting);
       if (result.isAnswer()) {

@@ -147,19 +147,23 @@ class ClusterCheckWithoutDnsTest {
     assertThat(scenario.hasSwitched()).isTrue();
   }
 
-  @Test
-  void theFinalCheckDoesNotWaitForAnOlderLookup() {
-    scenario.connect(scenario.builder().allowNewCluster(true), "m0", "m1", "m2");
-    scenario.dnsByHost.put("m0", Dns.SILENT);
+  @ParameterizedTest
+  @EnumSource(names = {"SERVFAIL", "SILENT"})
+  void aLateAnswerToAnOlderLookupPreventsTheSwitchAlthoughNewLookupsFail(Dns fault) {
+    Connection connection =
+        scenario.connect(scenario.builder().allowNewCluster(true), "m0", "m1", "m2");
+    scenario.dnsByHost.put("m0", Dns.VERY_SLOW);
+    scenario.move("m0", scenario.member(1));
     scenario.member(0).kill();
     cluster.advance(ofSeconds(1));
 
+    scenario.dnsByHost.put("m0", fault);
     process.route(scenario.member(1).endpoint(), scenario.foreign.get(1));
     process.route(scenario.member(2).endpoint(), scenario.foreign.get(2));
+    cluster.advance(ofMinutes(1));
 
-    assertThat(cluster.runUntil("the client switches", scenario::hasSwitched))
-        .as("one lookup, not two in a row")
-        .isLessThan(ofMillis(Dns.SILENT.millis + 2_000));
+    assertThat(status(connection).state()).isEqualTo(State.CONNECTED);
+    scenario.assertForeignClusterIsOnlyAskedForItsId();
   }
 
   @ParameterizedTest
