@@ -42,6 +42,9 @@ final class RestartEvents {
       interrupted += inFlight;
       if (member.equals(cluster.leader())) {
         cluster.consensus().elect(run.loop.oneOf(cluster.followers()));
+        // In a leadership transfer, the followers take part in the vote. So none of them still
+        // forwards writes to the former leader after the election.
+        cluster.consensus().deliverHeartbeats();
       }
       member.kill();
       cluster.advance(run.loop.millis(500, 4_000));
