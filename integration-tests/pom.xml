@@ -171,8 +171,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The hosts that the JDK knows, so that its resolver does not ask the machine's DNS server. -->
-          <argLine>${test.jvm} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
           <systemPropertyVariables>
             <rondo.companion.bcryptCost>4</rondo.companion.bcryptCost>
           </systemPropertyVariables>
