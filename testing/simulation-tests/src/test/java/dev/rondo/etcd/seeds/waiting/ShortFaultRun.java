@@ -150,13 +150,25 @@ public final class ShortFaultRun {
         "put",
         loop.millis(150, 5_000),
         () -> kv.put("key", "value"),
-        spreadsWrites ? waiting::putEverywhere : waiting::put);
+        () ->
+            spreadsWrites || hasLeftDefragmentedLeader() ? waiting.putEverywhere() : waiting.put());
     calls.repeat("get", loop.millis(300, 20_000), () -> kv.get("key"), waiting::get);
     calls.repeat(
         "new watch",
         loop.millis(2_000, 40_000),
         () -> kv.watch(QUIET, batch -> {}).thenAccept(Watch::close),
         waiting::get);
+  }
+
+  /**
+   * Returns whether Rondo writes through the followers, because a long defragmentation has made it
+   * disconnect from the leader. Such a write can meet the defragmentation of the next follower.
+   */
+  private boolean hasLeftDefragmentedLeader() {
+    return fault == WaitableFault.MAINTENANCE
+        && etcd.connection().endpoints().stream()
+            .flatMap(endpoint -> endpoint.members().stream())
+            .noneMatch(member -> member.isLeader());
   }
 
   /**
