@@ -53,7 +53,7 @@ public final class ExpiringWrites implements SeededWorkload {
   private void written(String key, Epoch.Entry entry) {
     ledger.applied(key, entry);
     SimulatedProcess writer = writers.remove(key);
-    if (writer != null && run.isWorking() && !run.hasOneFault() && run.loop.chance(0.03)) {
+    if (writer != null && run.isWorking() && !run.hasOneFault() && run.loop.chance(0.1)) {
       run.cluster.members().forEach(member -> run.injector.cut(writer, member));
     }
   }

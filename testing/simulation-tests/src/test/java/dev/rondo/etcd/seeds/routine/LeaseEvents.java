@@ -54,7 +54,7 @@ final class LeaseEvents {
     for (int left = run.loop.random().nextInt(4); left >= 0; left--) {
       given.cluster.advance(run.loop.millis(2_000, 4_000));
       given.leader.freeze();
-      given.cluster.advance(run.loop.millis(700, 1_500));
+      given.cluster.advance(run.loop.millis(700, 2_300));
       given.leader.heal();
     }
 
