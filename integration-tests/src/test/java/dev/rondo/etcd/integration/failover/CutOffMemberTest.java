@@ -25,6 +25,7 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.fault.ActiveFault;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Measured;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -46,6 +47,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CutOffMemberTest {
   /** Enough calls to reach each of two members twice. */
   private static final int CALLS = 4;
+
+  /** 100 ms until the probe, 500 ms for the probe, and a margin. */
+  private static final Duration DETECTION = ofMillis(850);
+
+  /** How much longer a write that was already sent waits, for TCP's retransmissions. */
+  private static final Duration RETRANSMISSIONS = ofSeconds(1);
 
   @Parameter
   @AutoClose("reset")
@@ -82,7 +89,7 @@ class CutOffMemberTest {
 
   /** The setting that the guide names for networks that lose packets. */
   @Test
-  void withALongerProbeTimeoutWritesSurviveAOneSecondStall() {
+  void withALongerProbeTimeoutWritesSurviveATwoSecondStall() {
     KvClient patient =
         rig.connect(
                 builder ->
@@ -93,7 +100,7 @@ class CutOffMemberTest {
 
     ActiveFault stall = rig.begin(CUT_OFF, a);
     var writes = Stream.generate(() -> patient.async().put("key", "stalled")).limit(CALLS).toList();
-    Sleep.of(ofSeconds(1));
+    Sleep.of(ofSeconds(2));
     List<KvCallResult> read = KvCall.GET.tried(1, patient);
     stall.close();
 
@@ -104,7 +111,7 @@ class CutOffMemberTest {
   @ParameterizedTest
   @EnumSource(names = {"PUT", "DELETE", "TXN"})
   void oneWriteHasAnUnknownOutcomeAndLaterWritesSucceed(KvCall write) {
-    List<KvCallResult> calls = triedWhileCutOff(write);
+    List<KvCallResult> calls = triedWhileCutOff(write, DETECTION.plus(RETRANSMISSIONS));
 
     assertThat(calls.subList(2, CALLS)).noneMatch(KvCallResult::hasFailed);
     assertThat(calls)
@@ -125,7 +132,7 @@ class CutOffMemberTest {
   @ParameterizedTest
   @EnumSource(names = {"GET", "LOCAL_GET"})
   void eachReadIsAnsweredByTheOtherMember(KvCall read) {
-    List<KvCallResult> calls = triedWhileCutOff(read);
+    List<KvCallResult> calls = triedWhileCutOff(read, DETECTION);
 
     assertThat(servers(calls)).containsOnly(b.id());
     var rotated = new Rotated("get", Endpoint.parse(a.endpoint()), Code.UNAVAILABLE);
@@ -142,12 +149,11 @@ class CutOffMemberTest {
         .check(() -> quiet.watchIterator(KeyRange.prefix("quiet/")));
   }
 
-  private List<KvCallResult> triedWhileCutOff(KvCall call) {
+  private List<KvCallResult> triedWhileCutOff(KvCall call, Duration goal) {
     assertThat(call.tried(CALLS, kv)).noneMatch(KvCallResult::hasFailed);
     rig.begin(CUT_OFF, a);
     List<KvCallResult> calls = call.tried(CALLS, kv);
-    // 100 ms until the probe, 500 ms for the probe, and a margin
-    rig.figure("black hole: longest " + call, ofMillis(850)).check(KvCallResult.longest(calls));
+    rig.figure("black hole: longest " + call, goal).check(KvCallResult.longest(calls));
     return calls;
   }
 }

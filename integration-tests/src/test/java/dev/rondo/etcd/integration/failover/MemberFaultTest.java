@@ -83,6 +83,9 @@ class MemberFaultTest {
   /** The default threshold and probe timeout of the liveness check, plus a margin. */
   private static final int DETECTION = 100 + 500 + 250;
 
+  /** How much longer a write that was already sent waits, for TCP's retransmissions. */
+  private static final int RETRANSMISSIONS = 1_000;
+
   @Parameter
   @AutoClose("reset")
   FaultRig rig;
@@ -194,7 +197,7 @@ class MemberFaultTest {
         .lasting(length)
         .calm(seconds(2, 4))
         .goal(GAP_OF_A_READER, 100 + 100 + 350) // until the endpoint is suspect, plus a margin
-        .goal(LONGEST_CALL, DETECTION)
+        .goal(LONGEST_CALL, DETECTION + RETRANSMISSIONS)
         .goal(LAST_UNKNOWN_WRITE, DETECTION)
         .goal(USED_AGAIN, 1_500)
         .check(run -> run.mostOfTheRateStaysAfter(ofMillis(2 * DETECTION)))
