@@ -65,6 +65,12 @@ final class FakeLeaseServer extends FakeCalls {
    */
   boolean isProxy;
 
+  /**
+   * How long the server needs for each renewal, as a leader with a slow disk does. The renewals of
+   * a stream wait for each other.
+   */
+  Duration renewalTime = Duration.ZERO;
+
   boolean isConnected = true;
   boolean isReady = true;
   int maxParallel = 1;
@@ -124,6 +130,7 @@ final class FakeLeaseServer extends FakeCalls {
     private final Map<LeaseId, Integer> waiting = new HashMap<>();
     private final Set<LeaseId> renewed = new HashSet<>(); // the leases that the proxy is renewing
     private boolean isBlocked;
+    private long busyUntil; // in nanoseconds of elapsed time; see renewalTime
 
     FakeLeaseStream(
         Endpoint endpoint, Executor executor, StreamListener<LeaseKeepAliveResponse> listener) {
@@ -163,9 +170,17 @@ final class FakeLeaseServer extends FakeCalls {
         if (waiting.merge(id, 1, Integer::sum) == 1 && renewed.add(id)) {
           renewByProxy(id, 0);
         }
-      } else {
+      } else if (renewalTime.isZero()) {
         answer(id, gone.contains(id) ? 0 : ttl);
+      } else {
+        answerInTurn(id);
       }
+    }
+
+    private void answerInTurn(LeaseId id) {
+      long now = time.elapsed().toNanos();
+      busyUntil = Math.max(busyUntil, now) + renewalTime.toNanos();
+      var unused = time.schedule(() -> answer(id, ttl), busyUntil - now, TimeUnit.NANOSECONDS);
     }
 
     private void renewByProxy(LeaseId id, long afterMillis) {

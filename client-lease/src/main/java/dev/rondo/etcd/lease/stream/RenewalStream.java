@@ -11,8 +11,6 @@ import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,25 +56,30 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    */
   private static final int SLOW_IN_A_ROW = 4;
 
+  /**
+   * How long no renewals are repeated after the server has answered repetitions one at a time. The
+   * pause ends, because a proxy behind a stalling network can give the same impression.
+   */
+  private static final Duration REPETITION_PAUSE = Duration.ofSeconds(30);
+
   private final RenewalListener owner;
   private final Calls calls;
   private final RpcStream<LeaseKeepAliveRequest> rpc;
 
-  /**
-   * The send times of the unanswered renewals, by lease. The lease that has waited longest comes
-   * first.
-   */
-  private final Map<LeaseId, Deque<Long>> unanswered = new LinkedHashMap<>();
+  /** The unanswered renewals, by lease. The lease that has waited longest comes first. */
+  private final Map<LeaseId, UnansweredRenewals> unanswered = new LinkedHashMap<>();
 
   private int slowRenewals; // consecutive ones; see SLOW_RENEWAL
   private long lastResponse; // when the last response arrived
   private long lastAnswered; // when the newest answered renewal was sent
+  private long mayRepeatAt; // see REPETITION_PAUSE
 
   public RenewalStream(RenewalListener owner, TaskLoop tasks, Calls calls) {
     this.owner = owner;
     this.calls = calls;
     this.lastResponse = calls.scheduler().nanoTime();
     this.lastAnswered = lastResponse;
+    this.mayRepeatAt = lastResponse;
     this.rpc = calls.open(Rpcs.Lease.KEEP_ALIVE, tasks, this);
     rpc.request(MAX_PENDING_RESPONSES);
   }
@@ -98,8 +101,18 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     return rpc.isReady();
   }
 
+  /**
+   * Returns whether an unanswered renewal may be repeated now. A repetition is left out if it would
+   * only lengthen the queue at a slow member; see {@link UnansweredRenewals}.
+   */
+  public boolean acceptsRepetition() {
+    return isReady() && calls.scheduler().nanoTime() - mayRepeatAt >= 0;
+  }
+
   public void send(LeaseId id) {
-    unanswered.computeIfAbsent(id, sent -> new ArrayDeque<>()).add(calls.scheduler().nanoTime());
+    unanswered
+        .computeIfAbsent(id, sent -> new UnansweredRenewals())
+        .add(calls.scheduler().nanoTime());
     rpc.send(LeaseKeepAliveRequest.newBuilder().setID(id.value()).build());
   }
 
@@ -132,11 +145,15 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * sent. Returns null if the lease has no unanswered renewal on this stream.
    */
   public @Nullable Long answered(LeaseId id) {
-    Deque<Long> sent = unanswered.get(id);
+    UnansweredRenewals sent = unanswered.get(id);
     if (sent == null) {
       return null;
     }
-    Long sentAt = sent.remove();
+    long now = calls.scheduler().nanoTime();
+    if (sent.areAnsweredOneAtATime(now)) {
+      mayRepeatAt = now + REPETITION_PAUSE.toNanos();
+    }
+    long sentAt = sent.answered(now);
     if (sent.isEmpty()) {
       unanswered.remove(id);
     }
@@ -144,7 +161,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
         lastResponse - sentAt >= 0
             && calls.scheduler().since(lastResponse).compareTo(SLOW_RENEWAL) > 0;
     slowRenewals = isSlow ? slowRenewals + 1 : 0;
-    lastResponse = calls.scheduler().nanoTime();
+    lastResponse = now;
     if (sentAt - lastAnswered > 0) {
       lastAnswered = sentAt;
     }
@@ -175,8 +192,8 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * renewal. etcd answers in order, but {@code etcd grpc-proxy} does not.
    */
   public boolean hasSkipped(LeaseId id) {
-    Deque<Long> sent = unanswered.get(id);
-    return sent != null && lastAnswered - sent.element() > 0;
+    UnansweredRenewals sent = unanswered.get(id);
+    return sent != null && lastAnswered - sent.oldest() > 0;
   }
 
   @Override
