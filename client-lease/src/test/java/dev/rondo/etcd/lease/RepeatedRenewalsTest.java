@@ -8,6 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.lease.FakeLeaseServer.FakeLeaseStream;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,51 +37,79 @@ class RepeatedRenewalsTest {
   }
 
   @Test
-  void repetitionsPauseWhenTheyAreAnsweredOneAtATime() {
-    keepAtASlowMember();
+  void repetitionsPauseWhenTheResponsesFallBehind() {
+    var stream = sendRenewalAndRepetitions();
+
+    answerAfter(stream, 0, 350, 350, 350);
 
     assertThat(requestsWhileAResponseIsMissing()).isEqualTo(1);
   }
 
   @Test
   void repetitionsResumeAfterThePause() {
-    keepAtASlowMember();
+    var stream = sendRenewalAndRepetitions();
+    answerAfter(stream, 0, 350, 350, 350);
+    given.server.ttl = 3;
+    given.server.renewalTime = ofMillis(130); // late enough for repetitions to be wanted
+    given.server.silent.clear();
+
     given.advance(ofSeconds(30));
+
+    assertThat(given.server.stream()).isSameAs(stream);
+    assertThat(requestsWhileAResponseIsMissing()).isGreaterThan(1);
+  }
+
+  @Test
+  void repetitionsContinueIfTheNetworkDelaysAllResponsesEqually() {
+    var stream = sendRenewalAndRepetitions();
+
+    answerAfter(stream, 0, 250, 250, 250);
 
     assertThat(requestsWhileAResponseIsMissing()).isGreaterThan(1);
   }
 
   @Test
-  void repetitionsContinueThoughOneOfThemCrossesEachBurstOfAProxy() {
+  void repetitionsContinueIfARetransmissionSplitsTheBurstOfAProxy() {
+    var stream = sendRenewalAndRepetitions();
+
+    // The third response is retransmitted, and the fourth comes with the proxy's next burst.
+    answerAfter(stream, 0, 0, 350, 350);
+
+    assertThat(requestsWhileAResponseIsMissing()).isGreaterThan(1);
+  }
+
+  /** Returns a stream with four unanswered requests for one lease, which were sent 250 ms apart. */
+  private FakeLeaseStream sendRenewalAndRepetitions() {
     given.keep(LEASE, ofSeconds(3));
     given.server.silence();
-    var stream = given.server.stream();
+    advanceUntilRequests(4);
+    return given.server.stream();
+  }
 
-    for (int burst = 1; burst <= 10; burst++) {
-      given.advance(ofMillis(1_500)); // how often the proxy renews a lease with this TTL
-      assertThat(stream.requests).as("burst %d", burst).hasSizeGreaterThan(2);
-      while (stream.requests.size() > 1) {
-        stream.answer(stream.requests.remove(0), 3);
-      }
+  /** Answers one request after each of these gaps. */
+  private void answerAfter(FakeLeaseStream stream, int... gapsInMillis) {
+    for (int gap : gapsInMillis) {
+      given.advance(ofMillis(gap));
+      stream.answer(LEASE, 3);
+      given.run();
     }
   }
 
-  /** Keeps a short lease until its repetitions have queued up, and their queue has drained. */
-  private void keepAtASlowMember() {
-    given.server.ttl = 3;
-    given.server.renewalTime = ofMillis(600);
-    given.keep(LEASE, ofSeconds(3));
-    given.advance(ofSeconds(10));
-  }
-
-  /** Withholds the response to the next renewal, and counts the requests of the next 600 ms. */
+  /** Withholds the response to the next renewal, and counts its requests on that stream. */
   private int requestsWhileAResponseIsMissing() {
     given.server.silence();
     given.server.received.clear();
-    while (given.server.received.isEmpty()) {
+    advanceUntilRequests(1);
+    var stream = given.server.stream();
+    int earlier = stream.requests.size() - 1;
+    given.advance(ofMillis(600));
+    return stream.requests.size() - earlier;
+  }
+
+  private void advanceUntilRequests(int count) {
+    for (int millis = 0; millis < 3_000 && given.server.received.size() < count; millis++) {
       given.advance(TICK);
     }
-    given.advance(ofMillis(600));
-    return given.server.received.size();
+    assertThat(given.server.received).hasSize(count);
   }
 }

@@ -56,15 +56,10 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    */
   private static final int SLOW_IN_A_ROW = 4;
 
-  /**
-   * How long no renewals are repeated after the server has answered repetitions one at a time. The
-   * pause ends, because a proxy behind a stalling network can give the same impression.
-   */
-  private static final Duration REPETITION_PAUSE = Duration.ofSeconds(30);
-
   private final RenewalListener owner;
   private final Calls calls;
   private final RpcStream<LeaseKeepAliveRequest> rpc;
+  private final RepetitionPause repetitionPause;
 
   /** The unanswered renewals, by lease. The lease that has waited longest comes first. */
   private final Map<LeaseId, UnansweredRenewals> unanswered = new LinkedHashMap<>();
@@ -72,14 +67,13 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   private int slowRenewals; // consecutive ones; see SLOW_RENEWAL
   private long lastResponse; // when the last response arrived
   private long lastAnswered; // when the newest answered renewal was sent
-  private long mayRepeatAt; // see REPETITION_PAUSE
 
   public RenewalStream(RenewalListener owner, TaskLoop tasks, Calls calls) {
     this.owner = owner;
     this.calls = calls;
     this.lastResponse = calls.scheduler().nanoTime();
     this.lastAnswered = lastResponse;
-    this.mayRepeatAt = lastResponse;
+    this.repetitionPause = new RepetitionPause(lastResponse);
     this.rpc = calls.open(Rpcs.Lease.KEEP_ALIVE, tasks, this);
     rpc.request(MAX_PENDING_RESPONSES);
   }
@@ -103,10 +97,10 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
 
   /**
    * Returns whether an unanswered renewal may be repeated now. A repetition is left out if it would
-   * only lengthen the queue at a slow member; see {@link UnansweredRenewals}.
+   * only lengthen the queue at a slow member; see {@link RepetitionPause}.
    */
   public boolean acceptsRepetition() {
-    return isReady() && calls.scheduler().nanoTime() - mayRepeatAt >= 0;
+    return isReady() && !repetitionPause.isActive(calls.scheduler().nanoTime());
   }
 
   public void send(LeaseId id) {
@@ -150,10 +144,8 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
       return null;
     }
     long now = calls.scheduler().nanoTime();
-    if (sent.areAnsweredOneAtATime(now)) {
-      mayRepeatAt = now + REPETITION_PAUSE.toNanos();
-    }
     long sentAt = sent.answered(now);
+    repetitionPause.answered(sent, now);
     if (sent.isEmpty()) {
       unanswered.remove(id);
     }

@@ -7,24 +7,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered renewals of one lease on one stream: usually a single renewal, and sometimes its
- * repetitions. All times are in nanoseconds.
- *
- * <p>The way in which the repetitions are answered reveals whether they help. {@code etcd
- * grpc-proxy} answers all waiting renewals of a lease in one burst, so a repetition costs nothing.
- * etcd answers them one at a time, so each repetition delays all later renewals on the stream.
+ * repetitions. This class also measures how their responses are spaced, for {@link
+ * RepetitionPause}. All times are in nanoseconds.
  */
 final class UnansweredRenewals {
+  /** Responses that are closer together than this belong to one burst. */
+  private static final long BURST_GAP = Duration.ofMillis(10).toNanos();
+
   /**
-   * Responses that are closer together than this belong to one burst. The gap is just below the
-   * interval between repetitions of a lease with etcd's usual minimum TTL of 2 s. A server that
-   * answers faster keeps up with the repetitions.
+   * A response is delayed if its distance from the previous response is this many times the
+   * distance between their requests. Mere network latency leaves the distance unchanged.
    */
-  private static final long BURST_GAP = Duration.ofMillis(150).toNanos();
+  private static final double DELAYED_RATIO = 1.25;
+
+  /** A single delayed response may come from a stall or from a retransmitted packet. */
+  private static final int DELAYED_IN_A_ROW = 2;
+
+  private record Response(long sentAt, long receivedAt) {}
 
   private final Deque<Long> sendTimes = new ArrayDeque<>(); // the oldest first
-  private @Nullable Long lastResponse;
-  private @Nullable Long lastBurst; // when its first response arrived
-  private @Nullable Long burstBeforeLast;
+  private @Nullable Response previous;
+  private boolean isInBurst;
+  private int delayedResponses; // consecutive ones
 
   void add(long sentAt) {
     sendTimes.add(sentAt);
@@ -39,26 +43,26 @@ final class UnansweredRenewals {
     return sendTimes.element();
   }
 
-  /**
-   * Returns whether a response that arrives now shows that the server answers repetitions one at a
-   * time. That is so if two earlier bursts have left the oldest renewal unanswered. One burst would
-   * prove nothing, because a renewal can cross a proxy's responses on the network.
-   */
-  boolean areAnsweredOneAtATime(long now) {
-    return startsBurst(now) && burstBeforeLast != null && burstBeforeLast - oldest() > 0;
-  }
-
   /** Removes the oldest renewal, whose response has just arrived, and returns when it was sent. */
   long answered(long now) {
-    if (startsBurst(now)) {
-      burstBeforeLast = lastBurst;
-      lastBurst = now;
+    long sentAt = sendTimes.remove();
+    if (previous != null) {
+      long responseGap = now - previous.receivedAt();
+      long requestGap = sentAt - previous.sentAt();
+      isInBurst = responseGap < BURST_GAP;
+      delayedResponses = responseGap > requestGap * DELAYED_RATIO ? delayedResponses + 1 : 0;
     }
-    lastResponse = now;
-    return sendTimes.remove();
+    previous = new Response(sentAt, now);
+    return sentAt;
   }
 
-  private boolean startsBurst(long now) {
-    return lastResponse == null || now - lastResponse >= BURST_GAP;
+  /** Returns whether the last two responses arrived together. */
+  boolean isInBurst() {
+    return isInBurst;
+  }
+
+  /** Returns whether the server answers the repetitions more slowly than the client sends them. */
+  boolean isFallingBehind() {
+    return delayedResponses >= DELAYED_IN_A_ROW;
   }
 }
