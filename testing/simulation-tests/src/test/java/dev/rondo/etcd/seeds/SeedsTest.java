@@ -48,8 +48,8 @@ class SeedsTest {
    * A JWT that a balancer of requests refuses at once; a token that only an isolated member may
    * know; events that wait behind large responses after a stall; an election while a token is
    * replaced; a tick between two responses of a burst; a copy of a read that loses its race; a
-   * login on a connection that was idle since an election; a stream that the client has paused; and
-   * uploads that began before the first was answered.
+   * login on a connection that was idle since an election; a stream that the client has paused;
+   * uploads that began before the first was answered; and a watch whose move waits for a login.
    */
   @ParameterizedTest
   @ValueSource(
@@ -62,7 +62,8 @@ class SeedsTest {
         2_015_933,
         2_018_788,
         5_004_690,
-        6_002_924
+        6_002_924,
+        15_001_698
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);

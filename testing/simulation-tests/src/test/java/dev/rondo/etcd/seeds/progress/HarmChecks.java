@@ -66,7 +66,9 @@ public final class HarmChecks {
     if (!STREAMS.contains(event.operation()) || event.code() == Code.INVALID_AUTH_TOKEN) {
       return;
     }
-    List<LoggedFault> met = faultsAt(event.from().toString(), cluster.loop().now());
+    long now = cluster.loop().now();
+    long decidedAt = event.operation().equals("watch") ? beforeLogins(now) : now;
+    List<LoggedFault> met = faultsAt(event.from().toString(), decidedAt);
     if (!mayBeOvertakenAfterOutage()
         && met.stream()
             .allMatch(fault -> fault.isAnyOf(FaultEffect.LOGIN, FaultEffect.COMPACTED))) {
@@ -158,6 +160,20 @@ public final class HarmChecks {
         .findFirst()
         .map(pause -> beforePauses(pause.start()))
         .orElse(time - AFTERMATH);
+  }
+
+  /**
+   * Returns when the logins began that have lasted until this time, or the time itself if there
+   * were none. Before watches leave a faulty member, the client reads at their revisions to check
+   * that they can resume. That read waits for a login, so the move can come long after the fault.
+   */
+  private long beforeLogins(long time) {
+    return faults
+        .since(time - AFTERMATH, process)
+        .filter(fault -> fault.effect() == FaultEffect.LOGIN && fault.start() < time)
+        .findFirst()
+        .map(login -> beforeLogins(login.start()))
+        .orElse(time);
   }
 
   private void fail(String harm, Object seen, List<LoggedFault> met) {
