@@ -83,8 +83,8 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- Nobody steps through generated code: a fifth of the jar would be line numbers and names of variables. -->
-              <debuglevel>source</debuglevel>
+              <!-- Nobody debugs generated code, and debug information would make up a fifth of the jar. -->
+              <debuglevel>none</debuglevel>
               <parameters>false</parameters>
               <!-- Nor does anybody correct it. -->
               <compilerArgs combine.self="override">
