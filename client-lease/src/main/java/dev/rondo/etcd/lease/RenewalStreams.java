@@ -115,10 +115,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   /** Repeats the renewal of a lease whose previous renewal is still unanswered. */
   void sendAgain(LeaseId id) {
     if (current != null) {
-      current
-          .awaiting(id)
-          .filter(RenewalStream::acceptsRepetition)
-          .ifPresent(stream -> stream.send(id));
+      current.awaiting(id).ifPresent(stream -> stream.repeat(id));
     }
   }
 

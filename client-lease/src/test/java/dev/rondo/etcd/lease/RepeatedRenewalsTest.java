@@ -56,7 +56,7 @@ class RepeatedRenewalsTest {
     given.advance(ofSeconds(30));
 
     assertThat(given.server.stream()).isSameAs(stream);
-    assertThat(requestsWhileAResponseIsMissing()).isGreaterThan(1);
+    assertThat(requestsWhileAResponseIsMissing()).isEqualTo(3);
   }
 
   @Test
@@ -65,7 +65,7 @@ class RepeatedRenewalsTest {
 
     answerAfter(stream, 0, 250, 250, 250);
 
-    assertThat(requestsWhileAResponseIsMissing()).isGreaterThan(1);
+    assertThat(requestsWhileAResponseIsMissing()).isEqualTo(3);
   }
 
   @Test
@@ -75,7 +75,23 @@ class RepeatedRenewalsTest {
     // The third response is retransmitted, and the fourth comes with the proxy's next burst.
     answerAfter(stream, 0, 0, 350, 350);
 
-    assertThat(requestsWhileAResponseIsMissing()).isGreaterThan(1);
+    assertThat(requestsWhileAResponseIsMissing()).isEqualTo(3);
+  }
+
+  @Test
+  void aProxyThatLookedSlowGetsRepetitionsAgainSoonAfterTheCongestion() {
+    var stream = sendRenewalAndRepetitions();
+    answerAfter(stream, 0, 350, 350, 350);
+    given.server.ttl = 2;
+    given.server.isProxy = true;
+    given.server.silent.clear();
+    given.advance(ofSeconds(5));
+    given.heard.clear();
+
+    given.advance(ofSeconds(20));
+
+    assertThat(given.server.stream()).isSameAs(stream);
+    assertThat(given.heard).isEmpty();
   }
 
   /** Returns a stream with four unanswered requests for one lease, which were sent 250 ms apart. */

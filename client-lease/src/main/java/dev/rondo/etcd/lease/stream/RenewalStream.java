@@ -96,11 +96,13 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   }
 
   /**
-   * Returns whether an unanswered renewal may be repeated now. A repetition is left out if it would
-   * only lengthen the queue at a slow member; see {@link RepetitionPause}.
+   * Repeats an unanswered renewal, unless the stream is not ready or the repetition would only
+   * lengthen the queue at a slow member; see {@link RepetitionPause}.
    */
-  public boolean acceptsRepetition() {
-    return isReady() && !repetitionPause.isActive(calls.scheduler().nanoTime());
+  public void repeat(LeaseId id) {
+    if (isReady() && repetitionPause.tryRepeat(calls.scheduler().nanoTime())) {
+      send(id);
+    }
   }
 
   public void send(LeaseId id) {

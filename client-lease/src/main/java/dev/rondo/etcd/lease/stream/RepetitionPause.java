@@ -10,21 +10,27 @@ import java.time.Duration;
  * is too slow to keep up, each repetition delays all later renewals on the stream, until leases
  * expire. The client therefore pauses the repetitions when a server falls behind, unless that
  * server has recently answered in a burst.
+ *
+ * <p>A proxy behind a congested network can look like a slow member. So the client still sends an
+ * occasional trial repetition during the pause, and ends the pause at the first burst.
  */
 final class RepetitionPause {
-  /**
-   * The pause has to end, because a proxy behind a stalling network can look like a slow member.
-   */
+  /** A pause ends after this time even without a burst, because the member may have recovered. */
   private static final long PAUSE = Duration.ofSeconds(30).toNanos();
 
   /** This covers two bursts of a proxy for the longest lease whose renewals are repeated. */
   private static final long RECENT_BURST = Duration.ofSeconds(3).toNanos();
 
+  /** The shortest interval between two trial repetitions, for all leases of the stream together. */
+  private static final long TRIAL_INTERVAL = Duration.ofSeconds(2).toNanos();
+
   private long pausedUntil;
+  private long nextTrial;
   private long mayBeProxyUntil;
 
   RepetitionPause(long now) {
     this.pausedUntil = now;
+    this.nextTrial = now;
     this.mayBeProxyUntil = now;
   }
 
@@ -32,12 +38,19 @@ final class RepetitionPause {
   void answered(UnansweredRenewals renewals, long now) {
     if (renewals.isInBurst()) {
       mayBeProxyUntil = now + RECENT_BURST;
+      pausedUntil = now;
     } else if (renewals.isFallingBehind() && now - mayBeProxyUntil >= 0) {
       pausedUntil = now + PAUSE;
+      nextTrial = now + TRIAL_INTERVAL; // lets the queue drain first
     }
   }
 
-  boolean isActive(long now) {
-    return now - pausedUntil < 0;
+  /** Returns whether a repetition may be sent now. If so, the caller must send it. */
+  boolean tryRepeat(long now) {
+    if (now - pausedUntil < 0 && now - nextTrial < 0) {
+      return false;
+    }
+    nextTrial = now + TRIAL_INTERVAL;
+    return true;
   }
 }
