@@ -49,7 +49,8 @@ class SeedsTest {
    * know; events that wait behind large responses after a stall; an election while a token is
    * replaced; a tick between two responses of a burst; a copy of a read that loses its race; a
    * login on a connection that was idle since an election; a stream that the client has paused;
-   * uploads that began before the first was answered; and a watch whose move waits for a login.
+   * uploads that began before the first was answered; and watches that leave a dropped connection
+   * late, after a compaction or after a login.
    */
   @ParameterizedTest
   @ValueSource(
@@ -63,6 +64,7 @@ class SeedsTest {
         2_018_788,
         5_004_690,
         6_002_924,
+        15_000_057,
         15_001_698
       })
   void seedsThatReachRareScenariosPass(long seed) {

@@ -10,6 +10,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.SimulatedFront;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,9 @@ public final class HarmChecks {
 
   /** A login in the background leaves the calls with a token from before a restore to be found. */
   private static final long OLD_TOKEN = TimeUnit.MILLISECONDS.toNanos(ManualTimes.OLD_TOKEN);
+
+  /** gRPC waits this long before it closes a connection that the client has shut down. */
+  private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
   private static final Set<String> STREAMS = Set.of("watch", "lease keep-alive");
 
@@ -66,14 +70,35 @@ public final class HarmChecks {
     if (!STREAMS.contains(event.operation()) || event.code() == Code.INVALID_AUTH_TOKEN) {
       return;
     }
-    long now = cluster.loop().now();
-    long decidedAt = event.operation().equals("watch") ? beforeLogins(now) : now;
-    List<LoggedFault> met = faultsAt(event.from().toString(), decidedAt);
-    if (!mayBeOvertakenAfterOutage()
-        && met.stream()
-            .allMatch(fault -> fault.isAnyOf(FaultEffect.LOGIN, FaultEffect.COMPACTED))) {
+    String endpoint = event.from().toString();
+    List<LoggedFault> met = faultsAt(endpoint, cluster.loop().now());
+    if (mayBeOvertakenAfterOutage()
+        || met.stream()
+            .anyMatch(fault -> !fault.isAnyOf(FaultEffect.LOGIN, FaultEffect.COMPACTED))) {
+      return;
+    }
+    if (event.operation().equals("watch") && explainDisconnect(faultsAt(endpoint, 0))) {
+      checkLeftDroppedConnection(event, met);
+    } else {
       fail("has moved a stream without need", event, met);
     }
+  }
+
+  /**
+   * Fails the run unless a watch has left a connection that the client had dropped earlier. A watch
+   * stays on such a connection until it is known to be able to resume elsewhere, which can be long
+   * after the fault. The client then closes the connection.
+   */
+  private void checkLeftDroppedConnection(ConnectionEvent.Rotated event, List<LoggedFault> met) {
+    long movedAt = cluster.loop().now();
+    process.after(
+        CLOSE_DELAY.plusNanos(AFTERMATH),
+        () -> {
+          if (process.links().stream()
+              .noneMatch(link -> link.hasClosedWatchConnection(movedAt - AFTERMATH, movedAt))) {
+            fail("has moved a watch off a connection that it still uses", event, met);
+          }
+        });
   }
 
   /** Fails the run if a write that still had time was given up at a member that could answer it. */
@@ -160,20 +185,6 @@ public final class HarmChecks {
         .findFirst()
         .map(pause -> beforePauses(pause.start()))
         .orElse(time - AFTERMATH);
-  }
-
-  /**
-   * Returns when the logins began that have lasted until this time, or the time itself if there
-   * were none. Before watches leave a faulty member, the client reads at their revisions to check
-   * that they can resume. That read waits for a login, so the move can come long after the fault.
-   */
-  private long beforeLogins(long time) {
-    return faults
-        .since(time - AFTERMATH, process)
-        .filter(fault -> fault.effect() == FaultEffect.LOGIN && fault.start() < time)
-        .findFirst()
-        .map(login -> beforeLogins(login.start()))
-        .orElse(time);
   }
 
   private void fail(String harm, Object seen, List<LoggedFault> met) {

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class NetworkLink {
   private final String name;
   private final Set<SimulatedSocket> sockets = new LinkedHashSet<>();
   private final Set<SocketAddress> goneAway = new HashSet<>();
+  private final List<Long> watchCancellations = new ArrayList<>(); // on closed connections
   private final PacketLoss packetLoss;
   private @Nullable RetryingProxy proxy;
   private Duration oneWay = Duration.ZERO;
@@ -184,6 +186,14 @@ public final class NetworkLink {
     return sockets.size();
   }
 
+  /**
+   * Returns whether the client has cancelled a watch stream between these times, and has then
+   * closed the stream's connection.
+   */
+  public boolean hasClosedWatchConnection(long from, long to) {
+    return watchCancellations.stream().anyMatch(time -> from <= time && time <= to);
+  }
+
   boolean isBlocked() {
     return isBlocked;
   }
@@ -202,6 +212,7 @@ public final class NetworkLink {
 
   void closed(SimulatedSocket socket) {
     sockets.remove(socket);
+    watchCancellations.addAll(socket.watchCancellations());
   }
 
   CallReceiver open(MethodDescriptor<?, ?> method, CallHeaders headers, CallReply reply) {

@@ -25,6 +25,7 @@ import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,6 +69,7 @@ final class SimulatedSocket extends HandlerRegistry {
   private final Set<Exchange> open = new LinkedHashSet<>(); // for the client
   private final Map<Lane, Long> busyUntil = new HashMap<>(); // by direction
   private final Map<Lane, Long> retransmittedAt = new HashMap<>(); // by direction
+  private final List<Long> watchCancellations = new ArrayList<>(); // their times
   private final Runnable onKill = this::memberKilled;
   private final Runnable onStop = this::goAway;
   private @Nullable SocketServer server; // null for the connection of a balancer
@@ -107,6 +109,11 @@ final class SimulatedSocket extends HandlerRegistry {
   /** Returns whether the near end knows that the connection is broken. */
   boolean isReset() {
     return isReset;
+  }
+
+  /** Returns the times at which the client has cancelled watch streams on this connection. */
+  List<Long> watchCancellations() {
+    return watchCancellations;
   }
 
   /** Handles that the client or the balancer has closed the connection. */
@@ -291,6 +298,9 @@ final class SimulatedSocket extends HandlerRegistry {
     public void onCancel() {
       if (!link.order.isHolding()) {
         loop.note(link, name, "is cancelled");
+      }
+      if (WatchGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+        watchCancellations.add(loop.now());
       }
       open.remove(this);
       tracer = null;
