@@ -18,7 +18,10 @@ final class RepetitionPause {
   /** A pause ends after this time even without a burst, because the member may have recovered. */
   private static final long PAUSE = Duration.ofSeconds(30).toNanos();
 
-  /** This covers two bursts of a proxy for the longest lease whose renewals are repeated. */
+  /**
+   * For this long after a burst, the server is assumed to be a proxy, and no pause starts. A proxy
+   * sends two bursts in this time even for the longest lease whose renewals are repeated.
+   */
   private static final long RECENT_BURST = Duration.ofSeconds(3).toNanos();
 
   /** The shortest interval between two trial repetitions, for all leases of the stream together. */

@@ -15,8 +15,8 @@ final class UnansweredRenewals {
   private static final long BURST_GAP = Duration.ofMillis(10).toNanos();
 
   /**
-   * A response is delayed if its distance from the previous response is this many times the
-   * distance between their requests. Mere network latency leaves the distance unchanged.
+   * A response counts as delayed if the gap since the previous response exceeds the gap between
+   * their requests by this factor. With a constant network latency, the two gaps are equal.
    */
   private static final double DELAYED_RATIO = 1.25;
 
