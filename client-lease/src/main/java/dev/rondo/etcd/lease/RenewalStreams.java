@@ -132,17 +132,18 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
   public void flush() {
     while (current != null && !due.isEmpty()) {
       RenewedLease next = due.iterator().next();
-      if (current.awaiting(next.id()).isEmpty()) {
+      Optional<RenewalStream> awaiting = current.awaiting(next.id());
+      if (awaiting.isEmpty()) {
         int inFlight = current.inFlight();
         Optional<RenewalStream> free = current.next(Math.min(inFlight + due.size(), window));
         if (free.isEmpty() || inFlight >= window) {
           return;
         }
         free.get().send(next.id());
-      } else if (next.isRepeated()) {
+      } else if (next.isRepeated() && awaiting.get().isReady()) {
         // The renewal in flight may be a repetition that just missed a proxy's answer. It is too
         // old to stand in for this renewal, because the TTL counts from the send time.
-        sendAgain(next.id());
+        awaiting.get().send(next.id());
       }
       due.remove(next);
       next.sent();

@@ -46,6 +46,17 @@ class RepeatedRenewalsTest {
   }
 
   @Test
+  void aDueRenewalIsSentDuringThePauseAlthoughARepetitionIsUnanswered() {
+    var stream = sendRenewalAndRepetitions();
+    answerAfter(stream, 0, 350, 350);
+    int earlier = stream.requests.size();
+
+    given.advance(ofMillis(900)); // the next renewal is due a quarter of the TTL after a response
+
+    assertThat(stream.requests).hasSize(earlier + 1);
+  }
+
+  @Test
   void repetitionsResumeAfterThePause() {
     var stream = sendRenewalAndRepetitions();
     answerAfter(stream, 0, 350, 350, 350);

@@ -37,14 +37,14 @@ final class RepetitionPause {
     this.mayBeProxyUntil = now;
   }
 
-  /** Records that one of these renewals has just been answered. */
+  /** Updates the pause after a response to one of the given renewals has arrived. */
   void answered(UnansweredRenewals renewals, long now) {
     if (renewals.isInBurst()) {
       mayBeProxyUntil = now + RECENT_BURST;
       pausedUntil = now;
     } else if (renewals.isFallingBehind() && now - mayBeProxyUntil >= 0) {
       pausedUntil = now + PAUSE;
-      nextTrial = now + TRIAL_INTERVAL; // lets the queue drain first
+      nextTrial = now + TRIAL_INTERVAL; // the queue should drain before the first trial
     }
   }
 
