@@ -18,8 +18,8 @@ public record DirectoryStatus(State state, Optional<EtcdException> failure) {
     /** The directory receives changes as they are made. */
     ACTIVE,
     /**
-     * etcd is unreachable or rejects the read. The directory returns the last known instances, and
-     * the client keeps trying.
+     * etcd is unreachable or rejects the read, or the codec has been blocked for longer than the
+     * call timeout. The directory returns the last known instances, and the client keeps trying.
      */
     STALE,
     /**

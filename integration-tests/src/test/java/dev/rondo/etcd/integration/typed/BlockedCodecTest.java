@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.kv.TypedKv;
 import dev.rondo.etcd.kv.typed.TypedCache;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -187,6 +189,25 @@ class BlockedCodecTest {
     try (ServiceDirectory<Order> directory =
         ETCD.coordination().registry("services/", blocking).directory()) {
       assertNamesTheCodec(() -> directory.awaitLoaded(SHORT));
+    }
+  }
+
+  @Test
+  void aServiceDirectoryIsStaleWhileItsCodecIsBlocked() {
+    var registry =
+        ETCD.coordination().with(call -> call.timeout(SHORT)).registry("stale/", blocking);
+    try (ServiceDirectory<Order> directory = registry.directory()) {
+      var announced = new AtomicReference<DirectoryStatus.State>();
+      directory.onStatusChange(status -> announced.set(status.state()));
+      await().until(announced::get, DirectoryStatus.State.ACTIVE::equals);
+
+      ETCD.kv().put("stale/shop/1", "paid");
+
+      await().until(announced::get, DirectoryStatus.State.STALE::equals);
+      assertThat(directory.status().state()).isEqualTo(DirectoryStatus.State.STALE);
+      unblock();
+      await().until(announced::get, DirectoryStatus.State.ACTIVE::equals);
+      await().until(() -> directory.instances("shop"), Map.of("1", PAID)::equals);
     }
   }
 

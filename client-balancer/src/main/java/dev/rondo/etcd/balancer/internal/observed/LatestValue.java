@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a changing value and notifies listeners of its changes. A slow listener skips intermediate
- * values and gets the latest one, and does not delay other listeners. Thread-safe, except that only
- * one thread at a time may call {@link #set}.
+ * values and gets the latest one, and does not delay other listeners. Thread-safe. If several
+ * threads call {@link #set} concurrently, any of their values may remain.
  */
 public final class LatestValue<V> {
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
-  private volatile @Nullable V value; // written by one thread at a time
+  private volatile @Nullable V value;
 
   /** Returns the current value, or empty if none has been set yet. */
   public Optional<V> get() {

@@ -39,6 +39,8 @@ public final class BackgroundCodec<T> implements Codec<T> {
   private final Semaphore wakeUps = new Semaphore(0); // wakes the initializer's thread
   private volatile @Nullable Thread initializer; // null once the trial has returned
   private volatile @Nullable Thread decoding;
+  private volatile long decodingSince;
+  private volatile Runnable onStuckChange = () -> {};
   private boolean hasTrial; // accessed only by decode
 
   /**
@@ -70,6 +72,7 @@ public final class BackgroundCodec<T> implements Codec<T> {
 
   private T decodeHere(Bytes bytes) {
     Thread thread = Thread.currentThread();
+    decodingSince = scheduler.nanoTime();
     Timer warning = scheduler.after(warnAfter, () -> warn(thread));
     decoding = thread;
     try {
@@ -77,7 +80,24 @@ public final class BackgroundCodec<T> implements Codec<T> {
     } finally {
       decoding = null;
       warning.cancel();
+      if (isOverdue()) {
+        onStuckChange.run();
+      }
     }
+  }
+
+  /** Returns whether the codec has been decoding one value for long enough to cause the warning. */
+  public boolean isStuck() {
+    return decoding != null && isOverdue();
+  }
+
+  private boolean isOverdue() {
+    return scheduler.since(decodingSince).compareTo(warnAfter) >= 0;
+  }
+
+  /** Sets an action that runs on a pool thread after {@link #isStuck} has changed. */
+  public void onStuckChange(Runnable action) {
+    onStuckChange = () -> scheduler.executeBlocking(action);
   }
 
   private T decodeDuringTrial(Bytes bytes) {
@@ -159,5 +179,6 @@ public final class BackgroundCodec<T> implements Codec<T> {
         range,
         DurationText.of(warnAfter),
         stack);
+    onStuckChange.run();
   }
 }

@@ -66,6 +66,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
   /** Starts to load the directory. */
   public void start() {
+    codec.onStuckChange(this::publishStatus);
     tasks.execute(this::publish);
     var unused =
         context
@@ -112,7 +113,19 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
       lists.loaded();
       loadedOrEnded.complete(null);
     }
-    statuses.set(status());
+    publishStatus();
+  }
+
+  /**
+   * Also runs outside the task loop, because a stuck codec blocks that loop. The repetition keeps
+   * two racing threads from leaving an outdated status behind.
+   */
+  private void publishStatus() {
+    DirectoryStatus published;
+    do {
+      published = status();
+      statuses.set(published);
+    } while (published.state() != status().state());
   }
 
   private static boolean isInService(CacheState state) {
@@ -135,7 +148,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     KeyCache followed = cache;
     Optional<EtcdException> last = lastFailure();
     boolean isActive = last.isEmpty() && followed != null && followed.state() == CacheState.ACTIVE;
-    return new DirectoryStatus(isActive ? State.ACTIVE : State.STALE, last);
+    return new DirectoryStatus(isActive && !codec.isStuck() ? State.ACTIVE : State.STALE, last);
   }
 
   @Override
