@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.KnownMember;
 import dev.rondo.etcd.balancer.observer.CallObserver;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -71,6 +72,13 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    * @return a subscription; close it to remove the listener
    */
   Subscription onMembersChange(Consumer<List<KnownMember>> listener);
+
+  /**
+   * Returns this machine's IP addresses on the open TCP connections to etcd, without duplicates and
+   * in the order of the endpoints. A service can register such an address for its callers. The list
+   * is empty while no endpoint is connected, and if all endpoints are Unix domain sockets.
+   */
+  List<InetAddress> localAddresses();
 
   /**
    * Returns the client certificate that new TCP connections present for mutual TLS. The result is

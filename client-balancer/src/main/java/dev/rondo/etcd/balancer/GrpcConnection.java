@@ -41,6 +41,7 @@ import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -264,6 +265,11 @@ final class GrpcConnection
   @Override
   public Subscription onMembersChange(Consumer<List<KnownMember>> listener) {
     return members.subscribe(listener, executor());
+  }
+
+  @Override
+  public List<InetAddress> localAddresses() {
+    return channel.localAddresses();
   }
 
   @Override

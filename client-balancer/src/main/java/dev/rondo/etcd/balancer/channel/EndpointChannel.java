@@ -17,6 +17,7 @@ import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -132,6 +133,15 @@ public final class EndpointChannel {
   public List<EndpointStatus> statuses() {
     long leader = cluster.leader().leaderId();
     return connectorStatuses().stream().map(status -> status.describe(leader)).toList();
+  }
+
+  /** Returns the distinct local addresses of the TCP connections to the connected members. */
+  public List<InetAddress> localAddresses() {
+    return connectorStatuses().stream()
+        .flatMap(status -> status.members().stream())
+        .flatMap(member -> member.connection().localAddress().stream())
+        .distinct()
+        .toList();
   }
 
   List<ConnectorStatus> connectorStatuses() {

@@ -17,10 +17,12 @@ import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -220,6 +222,11 @@ public final class EndpointConnection {
   /** Returns how many concurrent HTTP/2 streams the server allows on this connection. */
   public int maxStreams() {
     return netty.maxStreams();
+  }
+
+  /** Returns this machine's IP address on this connection; empty for a Unix domain socket. */
+  public Optional<InetAddress> localAddress() {
+    return netty.localAddress();
   }
 
   InboundTraffic inbound() {

@@ -84,8 +84,8 @@ public final class EtcdDiscoveryAutoConfiguration {
   }
 
   @Bean
-  OwnAddress etcdOwnAddress(RegistryProperties properties, ApplicationContext context) {
-    return new OwnAddress(properties, context);
+  OwnAddress etcdOwnAddress(Etcd etcd, RegistryProperties properties, ApplicationContext context) {
+    return new OwnAddress(properties, new MachineAddress(etcd.connection(), context), context);
   }
 
   @Bean

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationContext;
 
 /**
@@ -28,13 +28,19 @@ final class OwnAddress implements SmartInitializingSingleton {
    */
   private static final String MANAGEMENT_PORT = "management.port";
 
+  /** Matches the text of a loopback host. Names are not resolved, because callers resolve them. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)localhost\\.?|127(\\.\\d+){3}|[0:]*:0*1(%.*)?");
+
   private final RegistryProperties properties;
   private final ApplicationContext context;
+  private final MachineAddress machine;
   private final List<Server> grpcServers = new CopyOnWriteArrayList<>(); // those that are not beans
   private volatile boolean areBeansCreated;
 
-  OwnAddress(RegistryProperties properties, ApplicationContext context) {
+  OwnAddress(RegistryProperties properties, MachineAddress machine, ApplicationContext context) {
     this.properties = properties;
+    this.machine = machine;
     this.context = context;
   }
 
@@ -120,6 +126,16 @@ final class OwnAddress implements SmartInitializingSingleton {
     }
   }
 
+  /** Returns whether the result of {@link #find} may change once the client has reached etcd. */
+  boolean isProvisional() {
+    return !machine.hasReachedEtcd();
+  }
+
+  /** Returns whether {@code address} is a loopback address, although etcd is on another machine. */
+  boolean isUnreachableForOthers(ServiceAddress address) {
+    return LOOPBACK.matcher(address.host()).matches() && machine.isEtcdRemote();
+  }
+
   private String host(Optional<InetSocketAddress> socket) {
     if (properties.host() != null) {
       return properties.host();
@@ -127,10 +143,7 @@ final class OwnAddress implements SmartInitializingSingleton {
     return socket
         .map(InetSocketAddress::getAddress)
         .filter(bound -> !bound.isAnyLocalAddress())
-        .or(
-            () ->
-                Optional.ofNullable(context.getBeanProvider(InetUtils.class).getIfAvailable())
-                    .map(InetUtils::findFirstNonLoopbackAddress))
+        .or(machine::find)
         .map(InetAddress::getHostAddress)
         .orElseThrow(
             () ->

@@ -33,9 +33,11 @@ final class ReadyRegistration implements SmartLifecycle {
 
   private final ServiceRegistry<ServiceAddress> registry;
   private final RegistryProperties properties;
+  private final OwnAddress ownAddress;
   private final OwnRegistration own;
   private final ApplicationContext context;
   private final AtomicBoolean isAnnounced = new AtomicBoolean();
+  private final AtomicBoolean hasWarnedOfLoopback = new AtomicBoolean();
 
   // Guarded by this.
   private boolean isRunning;
@@ -52,6 +54,7 @@ final class ReadyRegistration implements SmartLifecycle {
       ApplicationContext context) {
     this.registry = registry;
     this.properties = properties;
+    this.ownAddress = ownAddress;
     this.own = new OwnRegistration(properties, ownAddress, context.getEnvironment());
     this.context = context;
   }
@@ -110,6 +113,7 @@ final class ReadyRegistration implements SmartLifecycle {
       log.warn("not registering in etcd, because spring.application.name is not set");
       return;
     }
+    var isProvisional = new AtomicBoolean(ownAddress.isProvisional());
     EtcdServiceInstance instance = own.resolve().orElse(null);
     if (instance == null) {
       log.info(
@@ -118,19 +122,55 @@ final class ReadyRegistration implements SmartLifecycle {
           RegistryProperties.PREFIX);
       return;
     }
-    registration =
+    ServiceRegistration<ServiceAddress> added =
         RegistryProperties.checked(
             () -> registry.register(instance.service(), instance.id(), instance.address()));
+    registration = added;
     AtomicReference<RegistrationStatus.State> logged = new AtomicReference<>();
-    registration.onStatusChange(
+    added.onStatusChange(
         status -> {
-          if (logged.getAndSet(status.state()) != status.state()) {
-            log.info("the registration of {} in etcd is {}", instance.address(), status.state());
+          RegistrationStatus.State state = status.state();
+          if (logged.getAndSet(state) != state) {
+            log.info("the registration of {} in etcd is {}", instance.address(), state);
           }
-          if (status.state() == RegistrationStatus.State.REGISTERED) {
+          if (state != RegistrationStatus.State.PENDING
+              && isProvisional.getAndSet(false)
+              && replaceIfOutdated(added, instance)) {
+            return;
+          }
+          if (state == RegistrationStatus.State.REGISTERED) {
+            warnIfLoopback(instance.address());
             announce();
           }
         });
+  }
+
+  /**
+   * Registers the application again if the connection to etcd has revealed a better address than
+   * the one that was chosen without a connection. Returns whether it has done so.
+   */
+  private synchronized boolean replaceIfOutdated(
+      ServiceRegistration<ServiceAddress> first, EtcdServiceInstance instance) {
+    if (!isWanted
+        || !first.equals(registration)
+        || own.resolve().orElse(instance).equals(instance)) {
+      return false;
+    }
+    first.leave();
+    register();
+    return true;
+  }
+
+  private void warnIfLoopback(ServiceAddress address) {
+    if (ownAddress.isUnreachableForOthers(address)
+        && hasWarnedOfLoopback.compareAndSet(false, true)) {
+      log.warn(
+          "the application is registered at the loopback address {}, although etcd is not on"
+              + " loopback. Callers on other machines would call themselves; check server.address"
+              + " and {}.host",
+          address,
+          RegistryProperties.PREFIX);
+    }
   }
 
   /**

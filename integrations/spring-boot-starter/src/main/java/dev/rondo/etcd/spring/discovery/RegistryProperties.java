@@ -24,7 +24,7 @@ import org.springframework.util.ClassUtils;
  * @param instanceId Unique ID of this instance, which must not contain slashes. Defaults to the
  *     host and port.
  * @param host Host that callers connect to. Defaults to the server's bind address, or else to the
- *     address of this machine that spring.cloud.inetutils selects.
+ *     local address of the connection to etcd.
  * @param port Port that callers connect to. Defaults to the web server's port, or else to the gRPC
  *     server's port.
  * @param metadata Metadata to register with the address, such as a zone or a weight.
