@@ -8,6 +8,7 @@ import dev.rondo.etcd.spring.connection.BundleTls;
 import dev.rondo.etcd.spring.connection.EtcdFactory;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.connection.WhenEnabled;
+import dev.rondo.etcd.spring.shutdown.ClientCloser;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
@@ -27,6 +29,11 @@ import org.springframework.context.annotation.Lazy;
 @Conditional(WhenEnabled.class)
 @EnableConfigurationProperties(EtcdProperties.class)
 public final class EtcdAutoConfiguration {
+  @Bean
+  static ClientCloser etcdClientCloser(ConfigurableApplicationContext context) {
+    return new ClientCloser(context);
+  }
+
   @Bean
   @Lazy(false) // the import's client needs certificate updates even if no bean injects it
   @ConditionalOnMissingBean

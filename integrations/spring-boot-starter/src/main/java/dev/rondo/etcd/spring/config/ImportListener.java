@@ -11,6 +11,7 @@ import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -43,10 +44,16 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     } else if (opened != null && event.getSpringApplication() == application) { // ignore children
       if (event instanceof ApplicationContextInitializedEvent initialized) {
         opened.registerIn(initialized.getApplicationContext());
-      } else if (event instanceof ApplicationFailedEvent) {
+      } else if (event instanceof ApplicationFailedEvent failed && !willCloseContext(failed)) {
         opened.close();
       }
     }
+  }
+
+  /** An active context closes the import itself, after the beans that may still use the client. */
+  private static boolean willCloseContext(ApplicationFailedEvent event) {
+    ConfigurableApplicationContext context = event.getApplicationContext();
+    return context != null && context.isActive();
   }
 
   private void open(ApplicationEnvironmentPreparedEvent event) {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.discovery;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.naming.EtcdNaming;
+import dev.rondo.etcd.spring.shutdown.ClosedWithClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryInitializer;
@@ -12,7 +13,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * when the application shuts down.
  */
 final class ResolverInstaller
-    implements BeanFactoryInitializer<ListableBeanFactory>, AutoCloseable {
+    implements BeanFactoryInitializer<ListableBeanFactory>, ClosedWithClient {
   private static final Logger log = LoggerFactory.getLogger(ResolverInstaller.class);
 
   private final Subscription installed;

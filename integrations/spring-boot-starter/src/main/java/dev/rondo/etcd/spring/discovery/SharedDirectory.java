@@ -6,6 +6,7 @@ import dev.rondo.etcd.coordination.ServiceRegistry;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.naming.ServiceAddress;
+import dev.rondo.etcd.spring.shutdown.ClosedWithClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.springframework.cloud.client.ServiceInstance;
  * that both discovery clients read. The directory is opened on first use, so an application that
  * only registers itself never reads other instances.
  */
-final class SharedDirectory implements AutoCloseable {
+final class SharedDirectory implements ClosedWithClient {
   private final ServiceRegistry<ServiceAddress> registry;
   private final AtomicBoolean isStarted = new AtomicBoolean();
   private final CompletableFuture<ServiceDirectory<ServiceAddress>> opened =
