@@ -75,6 +75,21 @@ tests:
             exp_annotations: { summary: "etcd has raised a CORRUPT alarm, and rejects writes." }
       - { alertname: RondoEtcdAlarm, eval_time: 2m, exp_alerts: [] }
 
+  - name: a listener is stuck in one instance for minutes, and an outage is too short to matter
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_config_stale{cause="stuck", instance="x"}', values: 0 1 1 1 1 0 }
+      - { series: 'etcd_client_config_stale{cause="stuck", instance="y"}', values: 0+0x5 }
+      - { series: 'etcd_client_config_stale{cause="unreadable", instance="y"}', values: 0 0 0 1 0 0 }
+    alert_rule_test:
+      - { alertname: RondoConfigStale, eval_time: 1m, exp_alerts: [] }
+      - alertname: RondoConfigStale
+        eval_time: 90s
+        exp_alerts:
+          - exp_labels: { severity: critical, cause: stuck }
+            exp_annotations: { summary: "The application is not using the latest configuration in etcd (stuck)." }
+      - { alertname: RondoConfigStale, eval_time: 150s, exp_alerts: [] }
+
   - name: the first refusal counts, and so does a later one
     interval: 30s
     input_series:

@@ -67,6 +67,15 @@ groups:
         annotations:
           summary: A watch or a cache has old data.
 
+      # Only the Spring Boot starter exports this gauge. A bad revision reaches all instances, so this is one alert for all of them.
+      - alert: RondoConfigStale
+        expr: max by (job, cause) (etcd_client_config_stale) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The application is not using the latest configuration in etcd ({{ $labels.cause }})."
+
       - alert: RondoLeasesAtRisk
         expr: sum without (state) (etcd_client_leases{state!="ACTIVE"}) > 0
         for: 30s

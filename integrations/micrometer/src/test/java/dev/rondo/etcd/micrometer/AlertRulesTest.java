@@ -93,8 +93,13 @@ class AlertRulesTest {
     return firstGroups("- alert: (\\w+)", RULES);
   }
 
+  /** The starter's {@code StuckConfigurationTest} checks the rule for the starter's own gauge. */
+  static List<String> alertsOnTheClient() {
+    return alerts().stream().filter(alert -> !alert.equals("RondoConfigStale")).toList();
+  }
+
   @ParameterizedTest
-  @MethodSource("alerts")
+  @MethodSource("alertsOnTheClient")
   void theClientExportsEachMetricLabelAndValueOfARule(String alert) {
     String expression = expressionOf(alert);
     List<String> summedLabels =

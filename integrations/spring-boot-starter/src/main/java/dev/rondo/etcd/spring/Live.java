@@ -34,8 +34,12 @@ public interface Live<T extends Record> {
 
   /**
    * Adds a listener that is called with each new record, unless the new record equals the previous
-   * one. Listeners run one at a time on the thread that applies configuration changes, so a slow
-   * listener delays the next change. If a listener throws an exception, the starter logs it.
+   * one. If a listener throws an exception, the starter logs it.
+   *
+   * <p>Listeners run one after the other on the starter's threads. If a listener takes more than
+   * two seconds, other listeners and later changes no longer wait for it. A listener never runs
+   * concurrently with itself: when a slow listener returns, it is called with the latest record,
+   * and skips the records in between.
    *
    * @return a subscription that removes the listener when it is closed
    */

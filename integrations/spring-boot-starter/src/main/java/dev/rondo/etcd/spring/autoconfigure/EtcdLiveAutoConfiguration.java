@@ -6,10 +6,11 @@ import dev.rondo.etcd.spring.config.ConfigFollower;
 import dev.rondo.etcd.spring.config.ConfigStatus;
 import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.spring.live.LiveRecords;
+import dev.rondo.etcd.spring.live.ScheduledRefreshBeans;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Locale;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -67,6 +68,12 @@ public final class EtcdLiveAutoConfiguration {
   }
 
   @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static ScheduledRefreshBeans etcdScheduledRefreshBeans(ConfigurableApplicationContext context) {
+    return new ScheduledRefreshBeans(context.getBeanFactory(), EtcdImport.of(context).isPresent());
+  }
+
+  @Bean
   ApplicationListener<ApplicationContextEvent> etcdConfigFollower(
       ConfigurableApplicationContext context, LiveRecords records, BindingLock bindings) {
     return EtcdImport.of(context)
@@ -85,12 +92,13 @@ public final class EtcdLiveAutoConfiguration {
     }
 
     private static void register(EtcdImport imported, MeterRegistry registry) {
-      for (var cause : List.of(ConfigStatus.State.REFUSED, ConfigStatus.State.UNREADABLE)) {
+      for (var cause : EnumSet.complementOf(EnumSet.of(ConfigStatus.State.CURRENT))) {
         Gauge.builder(
                 "etcd.client.config.stale",
                 imported,
-                each -> each.status().state() == cause ? 1 : 0)
-            .description("1 while the latest configuration in etcd is rejected or cannot be read")
+                each -> each.problems().stream().anyMatch(found -> found.state() == cause) ? 1 : 0)
+            .description(
+                "1 while the latest configuration in etcd is rejected, cannot be read, or is stuck")
             .tag("cause", cause.name().toLowerCase(Locale.ROOT))
             .register(registry);
       }

@@ -2,14 +2,17 @@ package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.spring.config.ConfigStatus.State;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.live.BeanRefresh;
 import dev.rondo.etcd.spring.live.BindFailures;
 import dev.rondo.etcd.spring.live.LiveRecords;
 import dev.rondo.etcd.spring.source.ConfigFolder;
+import dev.rondo.etcd.spring.threads.ConfigThreads;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +37,13 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private final WatchedFolders folders;
   private final BeanRefresh refresh;
   private final EnvironmentUpdater updater;
-  private final Thread thread = newThread(this::follow);
-  private volatile boolean isClosed; // needed because a listener may swallow the interrupt
+  private final ConfigThreads threads;
+  private final AtomicBoolean isStarted = new AtomicBoolean();
 
   private volatile @Nullable Code outage; // why the last read failed, or null if it succeeded
+
+  /** The revision that has been applied, but is not yet reported because of listeners and beans. */
+  private @Nullable Revision unannounced; // guarded by this
 
   // These two fields are guarded by the lock of BeanRefresh.exclusively.
   private List<ConfigFolder> lastTried = List.of(); // whether applied or rejected
@@ -53,25 +59,9 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     this.context = context;
     this.imported = imported;
     this.folders = imported.folders();
-    this.refresh = BeanRefresh.of(context);
+    this.threads = records.threads();
+    this.refresh = BeanRefresh.of(context, threads);
     this.updater = new EnvironmentUpdater(context, imported.sources(), records, bindings, refresh);
-  }
-
-  /**
-   * Creates a daemon thread that inherits the context class loader from the calling thread, but not
-   * its priority or its thread-local values.
-   */
-  @SuppressWarnings("ThreadPriorityCheck") // sets the default priority
-  private static Thread newThread(Runnable task) {
-    ThreadGroup group = Thread.currentThread().getThreadGroup();
-    while (group.getMaxPriority() < Thread.NORM_PRIORITY && group.getParent() != null) {
-      group = group.getParent();
-    }
-    Thread thread = new Thread(group, task, "rondo-config", 0, false);
-    thread.setDaemon(true);
-    thread.setPriority(Thread.NORM_PRIORITY);
-    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
-    return thread;
   }
 
   @Override
@@ -79,19 +69,20 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     if (!context.equals(event.getApplicationContext())) {
       return;
     }
-    if (event instanceof ContextRefreshedEvent && thread.getState() == Thread.State.NEW) {
+    if (event instanceof ContextRefreshedEvent && isStarted.compareAndSet(false, true)) {
       if (!folders.isWatching()) {
         imported.beforeCloudRefresh(this::readForRefresh);
       }
       refresh.afterOtherChanges(this::applyAgain);
-      thread.start();
+      imported.reportStallsOf(threads.stalls());
+      threads.start("rondo-config", this::follow);
     } else if (event instanceof ContextClosedEvent) {
-      stop();
+      threads.stop();
     }
   }
 
   private void follow() {
-    while (!isClosed) {
+    while (!threads.isStopped()) {
       try {
         folders.awaitChange();
         if (folders.isWatching()) {
@@ -99,12 +90,13 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         } else { // a Spring Cloud refresh may read at the same time, so hold the lock while reading
           refresh.exclusively(this::applyNewest);
         }
-        if (imported.status().state() == State.UNREADABLE) {
+        announce();
+        if (imported.lastOutcome().state() == State.UNREADABLE) {
           Thread.sleep(RETRY_BACKOFF.toMillis());
         }
       } catch (InterruptedException e) {
-        LOG.debug("Interrupted while waiting for etcd", e); // by stop(), or by a listener
-      } catch (RuntimeException e) { // for example, because the context is closing
+        LOG.debug("Interrupted while waiting for etcd", e); // normally by the shutdown
+      } catch (RuntimeException | Error e) { // for example, because the context is closing
         refuse(e);
       }
     }
@@ -116,8 +108,12 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
    * then requests the read.
    */
   private void readForRefresh() {
-    applyNewest();
-    hasRefreshRead = true;
+    refresh.exclusively(
+        () -> {
+          applyNewest();
+          hasRefreshRead = true;
+        });
+    announce();
   }
 
   private void applyNewest() {
@@ -145,9 +141,37 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     if (!snapshot.folders().equals(lastTried)) { // one transaction can trigger several watches
       lastTried = snapshot.folders();
       if (apply(snapshot)) {
-        imported.setStatus(ConfigStatus.current(snapshot.revision()));
+        setUnannounced(snapshot.revision());
       }
     }
+  }
+
+  private synchronized void setUnannounced(Revision applied) {
+    unannounced = applied;
+  }
+
+  /** Calls the listeners and refreshes the beans, and then reports the revision as current. */
+  private void announce() {
+    Revision applied;
+    synchronized (this) {
+      applied = unannounced;
+    }
+    updater.announce();
+    synchronized (this) {
+      if (applied != null && applied.equals(unannounced)) {
+        unannounced = null;
+        imported.setLastOutcome(ConfigStatus.current(applied));
+      }
+    }
+  }
+
+  /** Reports that the latest attempt has failed, and returns the outcome of the previous one. */
+  private synchronized ConfigStatus reportFailure(State state, String reason) {
+    ConfigStatus before =
+        unannounced == null ? imported.lastOutcome() : ConfigStatus.current(unannounced);
+    unannounced = null;
+    imported.setLastOutcome(before.with(state, reason));
+    return before;
   }
 
   /**
@@ -162,17 +186,22 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
           boolean isReadDue = !folders.isWatching() && !hasRefreshRead;
           hasRefreshRead = false;
           apply(imported.sources().installedSnapshot());
-          if (imported.status().state() == State.REFUSED || isReadDue) {
+          if (imported.lastOutcome().state() == State.REFUSED || isReadDue) {
             forgetLastTry();
             folders.requestRead();
           }
         });
+    announce();
   }
 
   /** Returns true if the revision was applied, and false if it was rejected. */
   private boolean apply(ConfigSnapshot snapshot) {
     try {
-      updater.apply(snapshot);
+      threads
+          .stalls()
+          .watch(
+              "the validation of revision " + snapshot.revision().value(),
+              () -> updater.apply(snapshot));
       return true;
     } catch (EtcdConfigurationException e) {
       refuse(String.valueOf(e.getMessage()));
@@ -191,9 +220,8 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   }
 
   private void refuse(String reason, @Nullable Throwable stackTrace) {
-    ConfigStatus before = imported.status();
-    imported.setStatus(before.with(State.REFUSED, reason));
-    if (!before.reason().equals(reason) && !isClosed) {
+    ConfigStatus before = reportFailure(State.REFUSED, reason);
+    if (!before.reason().equals(reason) && !threads.isStopped()) {
       LOG.warn(
           "Keeping the last good configuration: "
               + reason
@@ -203,9 +231,8 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   }
 
   private void reportOutage(EtcdException failure) {
-    imported.setStatus(
-        imported.status().with(State.UNREADABLE, String.valueOf(failure.getMessage())));
-    if (failure.code() != outage && !isClosed) {
+    reportFailure(State.UNREADABLE, String.valueOf(failure.getMessage()));
+    if (failure.code() != outage && !threads.isStopped()) {
       LOG.warn(
           "Keeping the configuration until etcd can be read: "
               + failure.getMessage()
@@ -214,13 +241,5 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
           failure.code() == Code.CANCELLED ? failure.getCause() : null);
     }
     outage = failure.code();
-  }
-
-  /** Stops applying changes, without waiting for etcd or for a running listener. */
-  private void stop() {
-    isClosed = true;
-    if (!thread.equals(Thread.currentThread())) { // a listener on it may be closing the context
-      thread.interrupt();
-    }
   }
 }

@@ -12,14 +12,16 @@ import dev.rondo.etcd.api.Revision;
  *     a property value.
  */
 public record ConfigStatus(State state, Revision revision, String reason) {
-  /**
-   * The outcome of the last attempt to read and apply the configuration: it was applied, it was
-   * rejected as invalid, or etcd could not be read.
-   */
+  /** Whether the configuration is current, and if it is not, what kind of problem there is. */
   public enum State {
+    /** The latest revision has been applied. */
     CURRENT,
+    /** The latest revision has been rejected as invalid. */
     REFUSED,
-    UNREADABLE
+    /** etcd cannot be read or watched. */
+    UNREADABLE,
+    /** A listener, a bean refresh or the validation of a revision is taking too long. */
+    STUCK
   }
 
   static ConfigStatus current(Revision revision) {

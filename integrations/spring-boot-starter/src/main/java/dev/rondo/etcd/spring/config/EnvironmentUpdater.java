@@ -16,8 +16,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Validates a new revision on a copy of the environment. Only if the revision is valid, it updates
- * the application's environment, live records, log levels and beans. Only one thread at a time may
- * use this class.
+ * the application's environment, live records and log levels. Listeners and beans follow in a
+ * second step, because they may block.
  */
 final class EnvironmentUpdater {
   private static final Logger LOG = LoggerFactory.getLogger(EnvironmentUpdater.class);
@@ -47,7 +47,7 @@ final class EnvironmentUpdater {
   }
 
   /**
-   * Validates and applies a revision.
+   * Validates and applies a revision. Only one thread at a time may call this method.
    *
    * @throws EtcdConfigurationException if the revision is invalid, in which case nothing has
    *     changed
@@ -79,8 +79,17 @@ final class EnvironmentUpdater {
         trial.changed().size());
     sources.newWarnings().forEach(LOG::warn);
     if (!trial.changed().isEmpty()) {
-      refresh.refresh(trial.changed(), affected);
+      refresh.add(trial.changed(), affected);
     }
+  }
+
+  /**
+   * Calls the listeners and refreshes the beans for the revisions that have been applied. The
+   * caller must not hold the lock of {@link BeanRefresh#exclusively}, which a listener may need.
+   */
+  void announce() {
+    records.notifyListeners();
+    refresh.refresh();
   }
 
   /**

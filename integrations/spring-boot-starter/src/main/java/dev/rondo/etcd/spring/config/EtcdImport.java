@@ -11,9 +11,13 @@ import dev.rondo.etcd.spring.connection.EtcdFactory;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
 import dev.rondo.etcd.spring.source.FolderName;
+import dev.rondo.etcd.spring.threads.StallMonitor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.context.config.ConfigData;
@@ -42,7 +46,8 @@ public final class EtcdImport {
   private final Etcd etcd;
   private final WatchedFolders folders;
   private final ImportedSources sources;
-  private volatile ConfigStatus status = ConfigStatus.current(Revision.NONE);
+  private volatile ConfigStatus lastOutcome = ConfigStatus.current(Revision.NONE);
+  private volatile @Nullable StallMonitor stalls; // null until the starter applies changes
   private volatile Runnable beforeCloudRefresh = () -> {};
 
   /**
@@ -111,7 +116,7 @@ public final class EtcdImport {
       } else {
         log.info("Imported " + names + " from etcd at revision " + snapshot.revision().value());
       }
-      status = ConfigStatus.current(snapshot.revision());
+      lastOutcome = ConfigStatus.current(snapshot.revision());
       return snapshot;
     } catch (EtcdException e) {
       String problem = "spring.config.import cannot read " + names + ": " + e.getMessage();
@@ -119,7 +124,7 @@ public final class EtcdImport {
         throw new EtcdConfigurationException(problem);
       }
       log.warn(problem + ". The application starts without these keys.");
-      status = status.with(ConfigStatus.State.UNREADABLE, String.valueOf(e.getMessage()));
+      lastOutcome = lastOutcome.with(ConfigStatus.State.UNREADABLE, String.valueOf(e.getMessage()));
       return new ConfigSnapshot(
           Revision.NONE, names.stream().map(name -> new ConfigFolder(name, List.of())).toList());
     }
@@ -190,12 +195,53 @@ public final class EtcdImport {
             + advice);
   }
 
+  /** Returns the state of the first of the {@link #problems}, and the reasons for all of them. */
   public ConfigStatus status() {
-    return status;
+    ConfigStatus outcome = lastOutcome;
+    List<ConfigStatus> problems = problemsAfter(outcome);
+    return problems.isEmpty()
+        ? outcome
+        : outcome.with(
+            problems.get(0).state(),
+            problems.stream().map(ConfigStatus::reason).collect(Collectors.joining("; ")));
   }
 
-  void setStatus(ConfigStatus next) {
-    status = next;
+  /**
+   * Returns the reasons why the configuration is not current. The calling thread looks for stuck
+   * steps and delayed watches itself, because the threads that are involved in those problems
+   * cannot report them.
+   */
+  public List<ConfigStatus> problems() {
+    return problemsAfter(lastOutcome);
+  }
+
+  private List<ConfigStatus> problemsAfter(ConfigStatus outcome) {
+    List<ConfigStatus> problems = new ArrayList<>();
+    if (outcome.state() != ConfigStatus.State.CURRENT) {
+      problems.add(outcome);
+    }
+    Optional.ofNullable(stalls)
+        .flatMap(StallMonitor::problem)
+        .ifPresent(reason -> problems.add(outcome.with(ConfigStatus.State.STUCK, reason)));
+    if (outcome.state() != ConfigStatus.State.UNREADABLE) {
+      folders
+          .watchProblem()
+          .ifPresent(reason -> problems.add(outcome.with(ConfigStatus.State.UNREADABLE, reason)));
+    }
+    return problems;
+  }
+
+  /** Returns the outcome of the last attempt to read and apply the configuration. */
+  ConfigStatus lastOutcome() {
+    return lastOutcome;
+  }
+
+  void setLastOutcome(ConfigStatus next) {
+    lastOutcome = next;
+  }
+
+  void reportStallsOf(StallMonitor monitor) {
+    stalls = monitor;
   }
 
   /** Sets the action to run when a Spring Cloud refresh is about to reload this import. */

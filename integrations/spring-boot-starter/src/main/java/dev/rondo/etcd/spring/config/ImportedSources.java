@@ -30,7 +30,8 @@ final class ImportedSources {
   private final @Nullable Boolean profilesFirst;
   private ConfigurableEnvironment environment;
   private ConfigSnapshot installedSnapshot = new ConfigSnapshot(Revision.NONE, List.of());
-  private ParsedFolders installed = new ParsedFolders(List.of(), List.of(), document -> true);
+  private volatile ParsedFolders installed =
+      new ParsedFolders(List.of(), List.of(), document -> true);
   private List<String> warnings = List.of();
 
   /** The property sources for each of the two positions that the {@link ImportMarker} reserves. */
@@ -177,7 +178,7 @@ final class ImportedSources {
 
   /**
    * Returns the installed sources. A Spring Cloud refresh needs them, because it reloads all
-   * imports.
+   * imports. Unlike the other methods, this one may be called from any thread.
    */
   ConfigData at(ImportMarker place) {
     if (!place.equals(marker)) {

@@ -11,22 +11,26 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.kv.watch.WatchStatus;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
 import dev.rondo.etcd.spring.source.FolderName;
+import dev.rondo.etcd.spring.threads.StallMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
  * Reads all of an application's configuration folders at one revision, and watches them to find out
- * when to read them again. Only one thread at a time may use this class.
+ * when to read them again. Only one thread at a time may read.
  *
  * <p>Watch events only trigger a new read, and their contents are ignored. etcd does not order
  * events across different watches, so applying the events directly could expose half of a
@@ -51,16 +55,47 @@ final class WatchedFolders {
     this.config = config;
   }
 
-  /**
-   * Makes {@link #awaitChange} return. Unlike the other methods, this one may be called from any
-   * thread.
-   */
+  /** Makes {@link #awaitChange} return. This method may be called from any thread. */
   void requestRead() {
     changes.release();
   }
 
   boolean isWatching() {
     return config.watch();
+  }
+
+  /**
+   * Says why changes have not been able to reach {@link #awaitChange} for several seconds, or
+   * returns empty if the watches work. This method may be called from any thread.
+   */
+  Optional<String> watchProblem() {
+    if (!config.watch()) {
+      return Optional.empty();
+    }
+    List<WatchStatus> all = kv.watches();
+    return names.stream()
+        .flatMap(name -> watchOf(name, all).stream())
+        .filter(watch -> watch.lag().compareTo(StallMonitor.LIMIT) >= 0)
+        .findFirst()
+        .map(WatchedFolders::describeDelay);
+  }
+
+  /**
+   * The application may watch the same folder with a slow listener, so this method takes the watch
+   * with the least lag.
+   */
+  private static Optional<WatchStatus> watchOf(FolderName name, List<WatchStatus> all) {
+    KeyRange range = KeyRange.prefix(name.prefix());
+    return all.stream()
+        .filter(watch -> watch.range().equals(range))
+        .min(Comparator.comparing(WatchStatus::lag));
+  }
+
+  private static String describeDelay(WatchStatus watch) {
+    long seconds = watch.lag().toSeconds();
+    return watch.bufferedFor().compareTo(watch.inactiveFor()) > 0
+        ? "a change has been waiting for the client's executor for " + seconds + " s"
+        : "a watch has not been active for " + seconds + " s, and is " + watch.state();
   }
 
   /**

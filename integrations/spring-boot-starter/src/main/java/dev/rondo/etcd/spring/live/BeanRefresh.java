@@ -1,5 +1,6 @@
 package dev.rondo.etcd.spring.live;
 
+import dev.rondo.etcd.spring.threads.ConfigThreads;
 import java.util.List;
 import java.util.Set;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -10,22 +11,28 @@ import org.springframework.util.ClassUtils;
  * Cloud, the implementation does nothing.
  */
 public interface BeanRefresh {
-  static BeanRefresh of(ConfigurableApplicationContext context) {
+  static BeanRefresh of(ConfigurableApplicationContext context, ConfigThreads threads) {
     return ClassUtils.isPresent(
             "org.springframework.cloud.context.scope.refresh.RefreshScope",
             context.getClassLoader())
-        ? new CloudRefresh(context)
-        : (properties, beans) -> {};
+        ? new CloudRefresh(context, threads)
+        : new BeanRefresh() {};
   }
 
   /**
-   * Refreshes the beans. Failures are logged instead of thrown.
+   * Records a change for the next {@link #refresh}.
    *
    * @param properties the names of the changed properties
    * @param beans the names of the {@code @ConfigurationProperties} beans whose values may have
    *     changed
    */
-  void refresh(Set<String> properties, List<String> beans);
+  default void add(Set<String> properties, List<String> beans) {}
+
+  /**
+   * Refreshes the beans for the recorded changes. Failures are logged instead of thrown. A refresh
+   * that takes long continues in the background.
+   */
+  default void refresh() {}
 
   /**
    * Registers {@code action} to run whenever something other than the starter has changed the
@@ -35,8 +42,8 @@ public interface BeanRefresh {
   default void afterOtherChanges(Runnable action) {}
 
   /**
-   * Runs {@code change} under a lock that keeps any other refresh from changing the environment.
-   * The lock is reentrant.
+   * Runs {@code change} under a lock that keeps other threads from changing the environment. The
+   * lock is reentrant.
    */
   default void exclusively(Runnable change) {
     change.run();

@@ -1,6 +1,9 @@
 package dev.rondo.etcd.spring.live;
 
+import dev.rondo.etcd.spring.threads.ConfigThreads;
+import dev.rondo.etcd.spring.threads.IsolatedTask;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,24 +33,81 @@ final class CloudRefresh implements BeanRefresh {
   private static final int SHORTEST_SECRET = 4;
 
   private final ConfigurableApplicationContext context;
+  private final ConfigThreads threads;
+  private final PendingRefresh pending;
+  private final RefreshLock lock;
+  private final IsolatedTask task;
 
-  CloudRefresh(ConfigurableApplicationContext context) {
+  CloudRefresh(ConfigurableApplicationContext context, ConfigThreads threads) {
     this.context = context;
+    this.threads = threads;
+    this.pending = new PendingRefresh(context.getEnvironment());
+    this.lock = new RefreshLock(this::refresher, threads);
+    this.task = new IsolatedTask(threads, "rondo-config-refresh", this::refreshPending);
+  }
+
+  private Object refresher() {
+    return threads.isStopped() // a context that is closing no longer provides beans
+        ? this
+        : Objects.requireNonNullElse(
+            context.getBeanProvider(ContextRefresher.class).getIfUnique(), this);
   }
 
   @Override
-  public void refresh(Set<String> properties, List<String> beans) {
+  public void add(Set<String> properties, List<String> beans) {
+    pending.add(properties, beans);
+  }
+
+  @Override
+  public void refresh() {
+    if (pending.isEmpty()) {
+      return;
+    }
+    if (lock.isInRefresh()) { // another thread would have to wait for this one
+      refreshPending();
+    } else {
+      task.run();
+    }
+  }
+
+  private void refreshPending() {
+    threads
+        .stalls()
+        .watch(
+            "the refresh of Spring Cloud's beans",
+            () -> lock.withMonitor(() -> pending.take().ifPresent(this::refreshFor)));
+  }
+
+  private void refreshFor(PendingRefresh.Changes changes) {
+    if (threads.isStopped()) {
+      return;
+    }
+    Set<String> properties = changes.properties();
     RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfAvailable();
     if (scope == null) {
       return; // spring.cloud.refresh.enabled=false
     }
     context
         .getBeanProvider(ConfigurationPropertiesRebinder.class)
-        .ifUnique(rebinder -> beans.forEach(bean -> rebind(rebinder, bean)));
+        .ifUnique(rebinder -> changes.beans().forEach(bean -> rebind(rebinder, bean)));
     // If the event's source were the context, Spring Cloud's rebinder would rebind all beans.
     notifyListeners(
         properties, () -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
     notifyListeners(properties, scope::refreshAll);
+    context
+        .getBeanProvider(ScheduledRefreshBeans.class)
+        .ifUnique(scheduled -> scheduled.names().forEach(this::restartJobs));
+  }
+
+  /** Creates the bean's next instance, which makes Spring schedule the bean's jobs again. */
+  private void restartJobs(String bean) {
+    try {
+      if (!threads.isStopped() && context.containsBeanDefinition(bean)) {
+        context.getBean(bean);
+      }
+    } catch (Throwable e) {
+      warnWithoutValues(e);
+    }
   }
 
   private static void rebind(ConfigurationPropertiesRebinder rebinder, String bean) {
@@ -117,15 +177,8 @@ final class CloudRefresh implements BeanRefresh {
     }
   }
 
-  /**
-   * Locks the {@code ContextRefresher}, whose own methods are synchronized. Otherwise, a concurrent
-   * refresh could overwrite a new revision with an older one.
-   */
   @Override
   public void exclusively(Runnable change) {
-    Object refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
-    synchronized (refresher == null ? this : refresher) {
-      change.run();
-    }
+    lock.runChange(change);
   }
 }

@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.spring.Live;
+import dev.rondo.etcd.spring.threads.ConfigThreads;
+import dev.rondo.etcd.spring.threads.IsolatedTask;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +21,13 @@ final class LiveRecord<T extends Record> implements Live<T> {
   private static final Logger LOG = LoggerFactory.getLogger(LiveRecord.class);
 
   private final Class<T> type;
+  private final ConfigThreads threads;
   private final List<Registration> listeners = new CopyOnWriteArrayList<>();
   private volatile T current;
 
-  LiveRecord(Class<T> type, T first) {
+  LiveRecord(Class<T> type, T first, ConfigThreads threads) {
     this.type = type;
+    this.threads = threads;
     this.current = first;
   }
 
@@ -47,7 +52,7 @@ final class LiveRecord<T extends Record> implements Live<T> {
   }
 
   void notifyListeners() {
-    listeners.forEach(Registration::call);
+    listeners.forEach(registration -> registration.task.run());
   }
 
   @Override
@@ -57,15 +62,22 @@ final class LiveRecord<T extends Record> implements Live<T> {
 
   private final class Registration implements Subscription {
     private final Consumer<? super T> listener;
+    private final IsolatedTask task =
+        new IsolatedTask(threads, "rondo-config-listener", this::callIfChanged);
+    private @Nullable T delivered; // used only by the task
 
     Registration(Consumer<? super T> listener) {
       this.listener = listener;
     }
 
-    void call() {
+    private void callIfChanged() {
       try {
-        if (listeners.contains(this)) { // an earlier listener may have unsubscribed this one
-          listener.accept(current);
+        T latest = current;
+        // An earlier listener may have unsubscribed this one. And while this listener was blocked,
+        // the record may have changed and then changed back.
+        if (listeners.contains(this) && !latest.equals(delivered)) {
+          delivered = latest;
+          threads.stalls().watch("a listener of " + LiveRecord.this, () -> listener.accept(latest));
         }
       } catch (Throwable thrown) {
         LOG.warn(

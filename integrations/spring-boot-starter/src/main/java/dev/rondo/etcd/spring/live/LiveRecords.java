@@ -2,7 +2,11 @@ package dev.rondo.etcd.spring.live;
 
 import dev.rondo.etcd.spring.Live;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.threads.ConfigThreads;
+import dev.rondo.etcd.spring.threads.IsolatedTask;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -16,10 +20,21 @@ public final class LiveRecords {
   private final ConfigurableEnvironment environment;
   private final PropertiesBinder binder;
   private final Map<Class<?>, LiveRecord<?>> records = new LinkedHashMap<>(); // guarded by this
+  private final ConfigThreads threads = new ConfigThreads();
+  private final IsolatedTask notification =
+      new IsolatedTask(threads, "rondo-config-listeners", this::callListeners);
+
+  /** The records whose listeners have not been called since the record changed. */
+  private final Set<LiveRecord<?>> unannounced = new LinkedHashSet<>(); // guarded by itself
 
   public LiveRecords(ConfigurableApplicationContext context) {
     this.environment = context.getEnvironment();
     this.binder = new PropertiesBinder(context);
+  }
+
+  /** Returns the threads on which the application's configuration changes are applied. */
+  public ConfigThreads threads() {
+    return threads;
   }
 
   PropertiesBinder binder() {
@@ -31,22 +46,18 @@ public final class LiveRecords {
   public synchronized <T extends Record> Live<T> of(Class<T> type) {
     return (Live<T>)
         records.computeIfAbsent(
-            type, absent -> new LiveRecord<>(type, binder.bind(type, environment)));
+            type, absent -> new LiveRecord<>(type, binder.bind(type, environment), threads));
   }
 
   /**
-   * Binds all records from {@code next}. If all of them are valid, this method runs {@code commit},
-   * replaces the records that have changed, and notifies their listeners.
+   * Binds all records from {@code next}. If all of them are valid, this method runs {@code commit}
+   * and replaces the records that have changed. Call {@link #notifyListeners} afterwards.
    *
    * @param commit updates the application's environment to match {@code next}. It may throw to
    *     reject the update.
    * @throws EtcdConfigurationException if a record is invalid, in which case nothing has changed
    */
-  public void update(ConfigurableEnvironment next, Runnable commit) {
-    replace(next, commit).forEach(LiveRecord::notifyListeners);
-  }
-
-  private synchronized Set<LiveRecord<?>> replace(ConfigurableEnvironment next, Runnable commit) {
+  public synchronized void update(ConfigurableEnvironment next, Runnable commit) {
     Map<LiveRecord<?>, Record> changed = new LinkedHashMap<>();
     for (LiveRecord<?> live : records.values()) {
       Record bound = binder.bind(live.type(), next);
@@ -56,6 +67,30 @@ public final class LiveRecords {
     }
     commit.run();
     changed.forEach(LiveRecord::set);
-    return changed.keySet();
+    synchronized (unannounced) {
+      unannounced.addAll(changed.keySet());
+    }
+  }
+
+  /**
+   * Calls the listeners of the records that have changed, one after the other. Listeners that take
+   * long continue in the background.
+   */
+  public void notifyListeners() {
+    synchronized (unannounced) {
+      if (unannounced.isEmpty()) {
+        return;
+      }
+    }
+    notification.run();
+  }
+
+  private void callListeners() {
+    List<LiveRecord<?>> changed;
+    synchronized (unannounced) {
+      changed = List.copyOf(unannounced);
+      unannounced.clear();
+    }
+    changed.forEach(LiveRecord::notifyListeners);
   }
 }
