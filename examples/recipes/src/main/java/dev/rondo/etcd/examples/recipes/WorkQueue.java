@@ -64,16 +64,16 @@ public final class WorkQueue {
   /** Attempts the job that has waited longest. Returns whether a job has left the queue. */
   public boolean doNextJob() throws InterruptedException {
     try {
-      for (KeyValue job : oldestJobs()) {
+      TxnResult queue = readQueue();
+      List<KeyValue> jobs = queue.get(0).kvs();
+      deleteStaleCounters(queue.get(1).kvs(), jobs);
+      for (KeyValue job : jobs) {
         try (HeldLock claim = claim(job).orElse(null)) {
           if (claim != null) {
             return attempt(job, claim.kv());
           }
         } catch (EtcdException e) {
-          if (e.code().category() != Code.Category.INVALID_REQUEST) {
-            throw e;
-          }
-          System.out.println("skipping a job that may be too large: " + e.getMessage());
+          skip("job " + id(job).utf8(), e);
         }
       }
     } catch (EtcdException e) { // the job stays in the queue, whatever the call's outcome
@@ -85,11 +85,36 @@ public final class WorkQueue {
     return false;
   }
 
-  private List<KeyValue> oldestJobs() {
-    return kv.get(
-            KeyRange.prefix(WAITING),
-            get -> get.sort(SortTarget.MOD, SortOrder.ASCEND).limit(100).keysOnly())
-        .kvs();
+  /** Reports an error about one key. Rethrows an error that would affect all other keys too. */
+  private static void skip(String what, EtcdException e) {
+    Code.Category category = e.code().category();
+    if (category == Code.Category.CANCELLED || category == Code.Category.RETRY_LATER) {
+      throw e;
+    }
+    System.out.println("skipping " + what + ": " + e.getMessage());
+  }
+
+  /** Reads the keys of all jobs, oldest first, and the keys of all counters. */
+  private TxnResult readQueue() {
+    return kv.txn(
+        Txn.of(
+            Op.get(
+                KeyRange.prefix(WAITING),
+                get -> get.sort(SortTarget.MOD, SortOrder.ASCEND).keysOnly()),
+            Op.get(KeyRange.prefix(ATTEMPTS), get -> get.keysOnly())));
+  }
+
+  /** Deletes the counters of jobs that have expired, or were deleted or put again. */
+  private void deleteStaleCounters(List<KeyValue> counters, List<KeyValue> jobs) {
+    for (KeyValue count : counters) {
+      if (jobs.stream().noneMatch(job -> job.modRevision().equals(count.modRevision()))) {
+        try {
+          kv.txn(ifUnchanged(count).then(Op.delete(count.key())));
+        } catch (EtcdException e) {
+          skip("a stale counter", e);
+        }
+      }
+    }
   }
 
   /** Returns empty if another worker has the job. A claim expires if its worker dies. */
@@ -116,7 +141,9 @@ public final class WorkQueue {
     if (attempts >= MAX_ATTEMPTS) {
       return setAside(job, claimed);
     }
-    Op count = Op.put(counter(job), attempts + 1, Codec.int64(), put -> put.lease(job.lease()));
+    // The counter does not get the job's lease: etcd would then require this worker and the job's
+    // producer to have write permission for each other's keys on that lease.
+    Op count = Op.put(counter(job), attempts + 1, Codec.int64());
     Op moveToEnd = Op.put(job.key(), Bytes.EMPTY, put -> put.ignoreValue().ignoreLease());
     TxnResult begun = claimed.txn(ifUnchanged(job).then(count, moveToEnd, Op.get(job.key())));
     return begun.succeeded() && run(begun.get(2).kvs().get(0));
@@ -147,8 +174,8 @@ public final class WorkQueue {
     return ifUnchanged(job).then(Op.delete(job.key()), Op.delete(counter(job)));
   }
 
-  private static Txn ifUnchanged(KeyValue job) {
-    return Txn.when(Compare.modRevision(job.key()).isEqualTo(job.modRevision()));
+  private static Txn ifUnchanged(KeyValue read) {
+    return Txn.when(Compare.modRevision(read.key()).isEqualTo(read.modRevision()));
   }
 
   private static Bytes counter(KeyValue job) {
