@@ -27,6 +27,7 @@ import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
 import dev.rondo.etcd.kv.transact.run.TransactScope;
 import dev.rondo.etcd.kv.typed.decode.DecodedContents;
+import dev.rondo.etcd.kv.typed.decode.LockKeyFilter;
 import dev.rondo.etcd.kv.typed.decode.TypedKeys;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -670,7 +671,11 @@ public class AsyncKvClient {
   }
 
   <T> TypedKeys<T> typedKeys(String prefix, Codec<T> codec) {
-    return TypedKeys.of(prefix, codec, calls::reportUndecodable);
+    return TypedKeys.of(
+        prefix,
+        codec,
+        calls::reportUndecodable,
+        calls.shared(LockKeyFilter.class, LockKeyFilter::new));
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */

@@ -39,6 +39,10 @@ import java.util.function.Function;
  * method, and can fail in the same ways. In addition, a read throws a {@link DecodingException} if
  * a value cannot be decoded. That exception includes the key.
  *
+ * <p>If a distributed lock, read lock or semaphore of Rondo has a name under the prefix, lists,
+ * pages, watches and caches skip its keys. The keys of elections and of other clients' locks cannot
+ * be told from records with certainty, so the client logs a warning when it finds one.
+ *
  * @param <T> the type of the values
  */
 public class TypedKv<T> {

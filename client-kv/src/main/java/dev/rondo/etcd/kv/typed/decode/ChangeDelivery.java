@@ -10,8 +10,10 @@ import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
 import dev.rondo.etcd.kv.typed.TypedChange;
 import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -22,6 +24,9 @@ final class ChangeDelivery<T> {
   private final TypedKeys<T> keys;
   private final TypedListener<T> listener;
   private final BooleanSupplier isClosed;
+
+  // The lock keys that were skipped and still exist. A delete does not reveal the key's lease.
+  private final Set<Bytes> lockKeys = new HashSet<>();
 
   ChangeDelivery(TypedKeys<T> keys, TypedListener<T> listener, BooleanSupplier isClosed) {
     this.keys = keys;
@@ -35,7 +40,9 @@ final class ChangeDelivery<T> {
    */
   Optional<DecodingException> put(KeyValue kv) {
     try {
-      if (keys.isInView(kv.key()) && !isClosed.getAsBoolean()) {
+      if (LockKeyFilter.isLockKey(kv)) {
+        lockKeys.add(kv.key());
+      } else if (keys.isInView(kv.key()) && !isClosed.getAsBoolean()) {
         put(keys.entry(kv));
       }
       return Optional.empty();
@@ -45,11 +52,15 @@ final class ChangeDelivery<T> {
   }
 
   void put(TypedEntry<T> entry) {
+    if (!lockKeys.isEmpty()) {
+      lockKeys.remove(keys.key(entry.key())); // a record has overwritten the lock key
+    }
     deliver(new TypedChange<>(entry.key(), Optional.of(entry.value()), entry.modRevision()));
   }
 
   void delete(Bytes key, Revision revision) {
-    if (keys.isInView(key) && KeyText.isText(key)) {
+    if (!lockKeys.remove(key) && keys.isInView(key) && KeyText.isText(key)) {
+      keys.lockKeys().checkDelete(key, keys.prefix());
       deliver(new TypedChange<>(keys.name(key), Optional.empty(), revision));
     }
   }

@@ -46,7 +46,8 @@ public final class DecodedContents<T> implements CacheMirror {
     this.codec =
         new BackgroundCodec<>(
             keys.codec(), keys.range(), calls.scheduler(), calls.settings().timeout());
-    this.decoder = new TypedKeys<>(keys.prefix(), codec, keys.onUndecodable(), null);
+    this.decoder =
+        new TypedKeys<>(keys.prefix(), codec, keys.onUndecodable(), keys.lockKeys(), null);
   }
 
   @Override
@@ -67,7 +68,7 @@ public final class DecodedContents<T> implements CacheMirror {
   public void apply(List<CacheChange> changes) {
     TreePMap<Bytes, DecodedValue<T>> after = values;
     for (CacheChange change : changes) {
-      if (change instanceof CacheChange.Put put && keys.isInView(put.key())) {
+      if (change instanceof CacheChange.Put put && keys.isRecord(put.kv())) {
         after = after.plus(put.key(), decode(put.kv(), after.get(put.key())));
       } else {
         after = after.minus(change.key());

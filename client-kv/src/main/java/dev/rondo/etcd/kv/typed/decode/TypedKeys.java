@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the full key.
  *
  * @param onUndecodable runs for each decoding failure, to count it
+ * @param lockKeys warns about keys that may be lock keys
  * @param skipped receives the failure for each undecodable value that a list or page omits; null if
  *     such a value makes the call fail
  */
@@ -35,19 +36,21 @@ public record TypedKeys<T>(
     Bytes prefix,
     Codec<T> codec,
     Runnable onUndecodable,
+    LockKeyFilter lockKeys,
     @Nullable Consumer<DecodingException> skipped) {
   /** Validates the arguments of a new view, and returns its converter. */
-  public static <T> TypedKeys<T> of(String prefix, Codec<T> codec, Runnable onUndecodable) {
+  public static <T> TypedKeys<T> of(
+      String prefix, Codec<T> codec, Runnable onUndecodable, LockKeyFilter lockKeys) {
     if (Objects.requireNonNull(prefix, "prefix").isEmpty()) {
       throw new IllegalArgumentException("prefix must not be empty");
     }
     return new TypedKeys<>(
-        Bytes.utf8(prefix), Objects.requireNonNull(codec, "codec"), onUndecodable, null);
+        Bytes.utf8(prefix), Objects.requireNonNull(codec, "codec"), onUndecodable, lockKeys, null);
   }
 
   public TypedKeys<T> skipping(Consumer<DecodingException> listener) {
     return new TypedKeys<>(
-        prefix, codec, onUndecodable, Objects.requireNonNull(listener, "listener"));
+        prefix, codec, onUndecodable, lockKeys, Objects.requireNonNull(listener, "listener"));
   }
 
   /** Returns the full key for a view key, by adding the prefix. */
@@ -93,14 +96,22 @@ public record TypedKeys<T>(
     return key.size() > prefix.size();
   }
 
+  /** Returns whether a key in {@link #range} belongs to the view and is not a lock key. */
+  public boolean isRecord(KeyValue kv) {
+    return isInView(kv.key()) && !LockKeyFilter.isLockKey(kv);
+  }
+
   public Bytes encode(T value) {
     return codec.encode(Objects.requireNonNull(value, "value"));
   }
 
   public T decode(KeyValue kv) {
     try {
-      return DecodingException.decodeEntry(codec, kv);
+      T value = DecodingException.decodeEntry(codec, kv);
+      lockKeys.checkValue(kv, prefix, false);
+      return value;
     } catch (DecodingException e) {
+      lockKeys.checkValue(kv, prefix, true);
       onUndecodable.run();
       throw e;
     }
@@ -130,19 +141,21 @@ public record TypedKeys<T>(
 
   /**
    * Decodes {@code kvs} and adds them to {@code values}. An undecodable value is reported to {@code
-   * skipped} if that is set, and otherwise causes an exception.
+   * skipped} if that is set, and otherwise causes an exception unless its key looks like a lock
+   * key.
    */
   public void addAll(Iterable<KeyValue> kvs, Map<String, T> values) {
     for (KeyValue kv : kvs) {
       try {
-        if (isInView(kv.key())) {
+        if (isRecord(kv)) {
           values.put(name(kv.key()), decode(kv));
         }
       } catch (DecodingException e) {
-        if (skipped == null) {
+        if (skipped != null) {
+          skipped.accept(e);
+        } else if (!LockKeyFilter.looksLikeLockKey(kv)) {
           throw e;
         }
-        skipped.accept(e);
       }
     }
   }
