@@ -228,6 +228,11 @@ final class GrpcConnection
   }
 
   @Override
+  public <S> S shared(Class<S> type, Supplier<S> make) {
+    return calls.shared(type, make);
+  }
+
+  @Override
   public CallObservers observers() {
     return observers;
   }

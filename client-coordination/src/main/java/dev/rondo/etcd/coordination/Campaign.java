@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * {@link Election#startCampaign(String, LeaderTask)}. Thread-safe.
  *
  * <pre>{@code
- * Election election = coordination.election("cleanup");
+ * Election election = coordination.election("locks/cleanup");
  * try (Campaign campaign = election.startCampaign("10.0.0.7:8080", leadership -> {
  *   leadership.kv().put("cleanup-owner", "10.0.0.7:8080");
  *   Thread.sleep(Long.MAX_VALUE); // remains the leader until it is interrupted

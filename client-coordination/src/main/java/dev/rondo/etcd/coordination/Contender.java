@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.Txn;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +51,12 @@ final class Contender<H extends HeldLock> {
 
   static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
 
+  /** The most older keys that one transaction reads by name. etcd allows 128 operations. */
+  private static final int MAX_KEYS_BY_NAME = 64;
+
   private final Recipes recipes;
   private final QueueRole role;
+  private final QueueReader reader;
   private final ContenderTimer timer;
   private final ObservedCall observed;
   private final Backoff joinBackoff;
@@ -69,12 +75,14 @@ final class Contender<H extends HeldLock> {
   private CompletableFuture<?> call = CompletableFuture.completedFuture(null); // the latest call
   private CompletableFuture<?> joined = call; // completes once the latest put has been handled
   private final Set<Bytes> awaited = new LinkedHashSet<>(); // older keys being waited for
+  private List<KeyValue> ahead = List.of(); // the older keys when the first wait began
   private boolean isHolding;
 
   private Contender(
       Recipes recipes, QueueRole role, ContenderTimer timer, Function<QueueKey, H> hold) {
     this.recipes = recipes;
     this.role = role;
+    this.reader = new QueueReader(recipes, role, role.rivals(), this::read);
     this.timer = timer;
     this.hold = hold;
     this.joinBackoff = new Backoff(recipes.scheduler());
@@ -119,7 +127,8 @@ final class Contender<H extends HeldLock> {
 
   /**
    * Fails the attempt with a message that says what the contender was waiting for: either the
-   * cluster, or another contender's key, from which the user can identify that contender.
+   * cluster, or another contender's key, from which the user can identify that contender. If this
+   * client holds the same lock, the caller may be waiting for itself, so the message says that.
    */
   private void timeOut() {
     fail(new TimeoutException(recipes.connection().outageReason().orElseGet(this::awaitedKey)));
@@ -130,9 +139,18 @@ final class Contender<H extends HeldLock> {
       return "no response from the cluster. Try again, or use a longer timeout";
     }
     String line = awaited.iterator().next().utf8().replaceAll("\\R|\\p{Cc}", "?");
-    return "others hold it; waited for "
-        + line
-        + " to be deleted. Wait longer, or have them release it";
+    String waited = "; waited for " + line + " to be deleted. ";
+    return recipes
+        .heldLocks()
+        .kindHeldAt(recipes.fullRange(role))
+        .map(
+            kind ->
+                "this client itself holds the "
+                    + kind
+                    + " with this name"
+                    + waited
+                    + "If the caller is that holder, release first, because an acquisition cannot be nested, upgraded or downgraded. Otherwise, wait longer")
+        .orElse("others hold it" + waited + "Wait longer, or have them release it");
   }
 
   private AsyncKvClient kv() {
@@ -140,6 +158,15 @@ final class Contender<H extends HeldLock> {
     return recipes
         .stepsOf(observed)
         .with(call -> call.timeout(whole).stepOf(role.operation(), timer.timeLeft()));
+  }
+
+  private CompletableFuture<RangeResult> read(KeyRange range, Consumer<GetOptions> options) {
+    if (outcome.isDone()) {
+      return CompletableFuture.failedFuture(new CancellationException());
+    }
+    CompletableFuture<RangeResult> reading = kv().get(range, options);
+    call = reading;
+    return reading;
   }
 
   private void openSession() {
@@ -173,12 +200,14 @@ final class Contender<H extends HeldLock> {
     QueueKey own = new QueueKey(recipes, session, role);
     key = own;
     var unused = own.loss().thenRun(() -> fail(session.ended(role.operation())));
-    join(own, !timer.mayWait() && role.permits() == 1);
+    // To evaluate a condition on a range, etcd loads all of its keys and values, and holds up other
+    // writes meanwhile.
+    join(own, !timer.mayWait() && role.permits() == 1 && !reader.hasForeignKeys());
   }
 
   /**
-   * Joins the queue by putting the contender's key. The transaction reads the queue before the put,
-   * so that the result contains only older keys.
+   * Joins the queue by putting the contender's key. The transaction also makes the {@linkplain
+   * QueueReader first read} of the queue.
    *
    * @param onlyIfFree whether to put the key only if no competing key exists
    */
@@ -194,9 +223,9 @@ final class Contender<H extends HeldLock> {
         kv().txn(
                 Txn.when(conditions.toArray(Compare[]::new))
                     .then(
-                        Op.get(role.rivals()),
+                        Op.get(role.rivals(), reader::limit),
                         Op.put(own.key(), role.value(), put -> put.lease(own.session().lease())))
-                    .orElse(Op.get(role.rivals()), Op.get(own.key())));
+                    .orElse(Op.get(role.rivals(), reader::limit), Op.get(own.key())));
     call = joining;
     joined =
         joining.whenComplete(
@@ -205,7 +234,7 @@ final class Contender<H extends HeldLock> {
                 notJoined(own, failure, onlyIfFree);
               } else if (result.succeeded()) {
                 own.created(result.header().revision());
-                decide(own, result.get(0), result.header().revision());
+                readOlder(own, result.get(0), result.header().revision());
               } else {
                 conditionFailed(own, result);
               }
@@ -215,6 +244,9 @@ final class Contender<H extends HeldLock> {
   private void notJoined(QueueKey own, Throwable failure, boolean onlyIfFree) {
     if (failure instanceof CancellationException) { // cancelled by leave()
       own.mayAppearLater();
+    } else if (reader.shouldReadAgain(failure)) {
+      own.mayExist();
+      join(own, false); // finds the key if the put was applied
     } else if (failure instanceof OutcomeUnknownException known && isFinalAnswer(known.code())) {
       own.mayExist();
       fail(failure);
@@ -253,7 +285,7 @@ final class Contender<H extends HeldLock> {
       own.created(existing.get(0).createRevision());
       check(own);
     } else if (role.queue(result.get(0).kvs()).isEmpty()) {
-      join(own, false); // the keys under the prefix are not contenders for this lock
+      join(own, false); // the keys that were read are not contenders for this lock
     } else {
       outcome.complete(Optional.empty());
     }
@@ -261,30 +293,61 @@ final class Contender<H extends HeldLock> {
 
   /**
    * Reads the queue again, to see whether this contender's key still exists and which keys are
-   * ahead of it.
+   * ahead of it. No contender can get ahead later, so among foreign keys it is enough to read the
+   * keys that were ahead before.
    */
   private void check(QueueKey own) {
-    Revision before = Revision.of(own.created().value() - 1);
-    CompletableFuture<TxnResult> reading =
-        kv().txn(
-                Txn.of(
-                    Op.get(own.key()),
-                    Op.get(role.rivals(), get -> get.maxCreateRevision(before))));
+    boolean isByName = !reader.isClean() && !ahead.isEmpty() && ahead.size() <= MAX_KEYS_BY_NAME;
+    List<Op> reads = new ArrayList<>(List.of(Op.get(own.key())));
+    if (isByName) {
+      ahead.forEach(older -> reads.add(Op.get(older.key())));
+    } else {
+      // With a revision filter, etcd loads the whole range whatever the limit.
+      Revision newest = reader.isClean() ? Revision.of(own.created().value() - 1) : Revision.NONE;
+      reads.add(Op.get(role.rivals(), get -> reader.limit(get.maxCreateRevision(newest))));
+    }
+    CompletableFuture<TxnResult> reading = kv().txn(Txn.of(reads.toArray(Op[]::new)));
     call = reading;
     var unused =
         reading.whenComplete(
             (result, failure) -> {
-              if (outcome.isDone()) {
-                return;
-              }
               if (failure != null) {
-                fail(failure);
-              } else if (own.isIn(result.get(0))) {
-                decide(own, result.get(1), result.header().revision());
-              } else {
+                readFailed(own, failure);
+              } else if (!own.isIn(result.get(0))) {
                 fail(keyDeleted());
+              } else if (isByName) {
+                List<KeyValue> found = new ArrayList<>();
+                for (int i = 1; i < reads.size(); i++) {
+                  found.addAll(result.get(i).kvs());
+                }
+                decide(own, role.queue(found), result.header().revision());
+              } else {
+                readOlder(own, result.get(1), result.header().revision());
               }
             });
+  }
+
+  /** Reads what the first read has left out, if anything, and then decides. */
+  private void readOlder(QueueKey own, RangeResult first, Revision revision) {
+    var unused =
+        reader
+            .complete(first, revision, role.permits() > 1 ? 1 : 0)
+            .whenComplete(
+                (queue, failure) -> {
+                  if (failure != null) {
+                    readFailed(own, QueueReader.unwrapped(failure));
+                  } else {
+                    decide(own, queue, revision);
+                  }
+                });
+  }
+
+  private void readFailed(QueueKey own, Throwable failure) {
+    if (!outcome.isDone() && reader.shouldReadAgain(failure)) {
+      check(own);
+    } else {
+      fail(failure);
+    }
   }
 
   private EtcdException keyDeleted() {
@@ -297,11 +360,12 @@ final class Contender<H extends HeldLock> {
         null);
   }
 
-  private void decide(QueueKey own, RangeResult found, Revision revision) {
+  private void decide(QueueKey own, List<KeyValue> queue, Revision revision) {
     if (outcome.isDone()) {
       return;
     }
-    List<KeyValue> older = role.queue(found.kvs());
+    List<KeyValue> older =
+        queue.stream().filter(kv -> kv.createRevision().compareTo(own.created()) < 0).toList();
     if (role.permits() > 1 && !older.isEmpty() && !older.get(0).value().equals(role.value())) {
       fail(
           EtcdException.of(
@@ -334,9 +398,14 @@ final class Contender<H extends HeldLock> {
 
   private void hold(QueueKey own) {
     if (own.session().isAlive()) {
-      isHolding = outcome.complete(Optional.of(hold.apply(own)));
+      H held = hold.apply(own);
+      recipes.heldLocks().add(held); // first, because the caller may release the lock at once
+      isHolding = outcome.complete(Optional.of(held));
       if (isHolding) {
+        var unused = own.loss().thenRun(() -> recipes.heldLocks().remove(held));
         own.watchForLoss();
+      } else {
+        recipes.heldLocks().remove(held);
       }
     } else {
       fail(own.session().ended(role.operation()));
@@ -351,6 +420,9 @@ final class Contender<H extends HeldLock> {
     Bytes newest = older.get(older.size() - 1).key();
     boolean isExclusive = role.permits() == 1;
     timer.beginWait(() -> wakeUp(own));
+    if (ahead.isEmpty()) {
+      ahead = older; // never shortened, because a restore can bring keys back
+    }
     awaited.clear();
     awaited.addAll(isExclusive ? List.of(newest) : older.stream().map(KeyValue::key).toList());
     watch(

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * CoordinationClient coordination = CoordinationClient.over(connection);
- * try (HeldLock held = coordination.lock("reports").acquire(Duration.ofSeconds(30))) {
+ * try (HeldLock held = coordination.lock("locks/reports").acquire(Duration.ofSeconds(30))) {
  *   held.kv().put("last-report", "2026-12");
  * }
  * }</pre>
@@ -34,8 +34,9 @@ import java.util.function.Consumer;
  * <p>A lock or an election stores its keys under the prefix {@code name/}. The {@code concurrency}
  * package of etcd's Go client and {@code etcdctl lock} use the same layout, so they can share a
  * lock with this client. Because locks, semaphores and elections all use this layout, give them
- * different names. Do not store your own keys under {@code name/}: the Go client and {@code
- * etcdctl} would wait for those keys to be deleted.
+ * different names. Do not store your own keys under {@code name/}: they make the lock slower, and
+ * the Go client and {@code etcdctl} would wait for them to be deleted. Names such as {@code
+ * locks/orders} keep locks apart from data.
  */
 public final class CoordinationClient {
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -72,7 +73,8 @@ public final class CoordinationClient {
             tasks,
             connection.executor(),
             new SessionSource(new SharedSessions(connection, tasks), leases, TTL, null),
-            null);
+            null,
+            Bytes.EMPTY);
     return new CoordinationClient(recipes, leases);
   }
 

@@ -3,13 +3,11 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.coordination.holder.FailureLog;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
-import dev.rondo.etcd.kv.cache.KeyCache;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * coordination
- *     .election("scheduler")
+ *     .election("locks/scheduler")
  *     .leadRepeatedly("10.0.0.7:8080", leadership -> runSchedulerUntilInterrupted(leadership.kv()));
  * }</pre>
  *
@@ -374,7 +372,7 @@ public final class Election {
 
   /** Reads the current leader's key and value from etcd. Returns empty if there is no leader. */
   public Optional<KeyValue> leader() {
-    return role("").queue(recipes.kv().get(queueKeys()).kvs()).stream().findFirst();
+    return QueueReader.read(recipes, role(""), 1).keys().stream().findFirst();
   }
 
   /**
@@ -385,21 +383,15 @@ public final class Election {
    * <p>This method blocks until the current leader is known. The listener runs on the connection's
    * executor.
    *
-   * <p>The listener can skip short-lived leaders or values in two cases: etcd has compacted changes
-   * before the client received them, or the listener is so slow that too many changes queue up (see
-   * {@link dev.rondo.etcd.kv.cache.CacheListener}). The listener still receives the latest leader.
+   * <p>The listener can skip short-lived leaders or values if etcd compacts changes before the
+   * client has received them, for example because the listener is very slow. The listener still
+   * receives the latest leader.
    *
    * @return a subscription; close it to stop observing
    */
   public CacheSubscription observe(Consumer<Optional<KeyValue>> listener) {
     Objects.requireNonNull(listener, "listener");
-    KeyCache queue = recipes.kv().cache(queueKeys());
-    queue.onChange(new LeaderObserver(role(""), listener));
-    return queue::close;
-  }
-
-  private KeyRange queueKeys() {
-    return KeyRange.prefix(name + "/");
+    return LeaderObserver.start(recipes, role(""), listener);
   }
 
   @Override

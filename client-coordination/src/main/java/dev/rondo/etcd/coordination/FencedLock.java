@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * CoordinationClient#reentrantLock}, and share that instance between your threads. Thread-safe.
  *
  * <pre>{@code
- * FencedLock lock = coordination.reentrantLock("reports");
+ * FencedLock lock = coordination.reentrantLock("locks/reports");
  * lock.lock();
  * try {
  *   lock.held().kv().put("last-report", "2026-12");

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * An acquired distributed lock. Close it to release the lock. Thread-safe.
  *
  * <pre>{@code
- * try (HeldLock held = coordination.lock("reports").acquire(Duration.ofSeconds(30));
+ * try (HeldLock held = coordination.lock("locks/reports").acquire(Duration.ofSeconds(30));
  *     Subscription stop = held.onLoss(this::stopWorking)) {
  *   held.kv().put("last-report", "2026-12"); // rejected if the lock is lost
  * }
@@ -230,6 +230,11 @@ public class HeldLock implements AutoCloseable {
     return key;
   }
 
+  /** Returns the key range of the lock's queue, including the namespace. */
+  KeyRange fullRange() {
+    return recipes.fullRange(key.role());
+  }
+
   Scheduler scheduler() {
     return recipes.scheduler();
   }
@@ -267,6 +272,7 @@ public class HeldLock implements AutoCloseable {
       released.complete(null);
     }
     isClosed = true;
+    recipes.heldLocks().remove(this);
     key.notifier().close();
     return released.thenRun(() -> observed.end(null));
   }

@@ -2,67 +2,108 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.kv.cache.CacheBatch;
-import dev.rondo.etcd.kv.cache.CacheChange;
-import dev.rondo.etcd.kv.cache.CacheListener;
-import dev.rondo.etcd.kv.cache.CacheSnapshot;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.kv.cache.CacheSubscription;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchBatch;
+import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.kv.watch.WatchListener;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Implements {@link Election#observe}. Listens to a cache of the election's keys, and calls the
- * application's listener whenever the leader or its value changes.
+ * Implements {@link Election#observe}. Watches the election's keys, and calls the application's
+ * listener whenever the leader or its value changes. It keeps only the candidates' keys, whereas a
+ * cache would also load and keep all {@linkplain ForeignKeys foreign keys}.
  */
-final class LeaderObserver implements CacheListener {
+final class LeaderObserver implements WatchListener {
   private final QueueRole role;
   private final Consumer<Optional<KeyValue>> listener;
+  private final SerialExecutor guard = new SerialExecutor(Runnable::run, "an election's listener");
+  private volatile boolean isClosed;
 
-  // A private copy of the keys, because the cache's contents may be several changes ahead of the
-  // change being reported. It needs no lock, because the cache makes one listener call at a time.
+  // Confined to the serial executor on which the watch calls this listener.
   private final Map<Bytes, KeyValue> queue = new LinkedHashMap<>();
   private Optional<KeyValue> last = Optional.empty();
+  private boolean isStarted;
 
-  LeaderObserver(QueueRole role, Consumer<Optional<KeyValue>> listener) {
+  private LeaderObserver(QueueRole role, Consumer<Optional<KeyValue>> listener) {
     this.role = role;
     this.listener = listener;
   }
 
-  @Override
-  public void onStart(CacheSnapshot start) {
-    queue.putAll(start.map());
-    last = leader();
-    listener.accept(last);
+  /** Blocks until the current leader is known, and starts to call {@code listener}. */
+  static CacheSubscription start(
+      Recipes recipes, QueueRole role, Consumer<Optional<KeyValue>> listener) {
+    QueueReader.Contenders now = QueueReader.read(recipes, role, Integer.MAX_VALUE);
+    var observer = new LeaderObserver(role, listener);
+    observer.put(now.keys());
+    var callbacks = new SerialExecutor(recipes.callbacks());
+    Watch watch =
+        recipes
+            .kv()
+            .with(call -> call.executor(callbacks))
+            .watch(
+                role.keys(),
+                options -> options.startRevision(now.revision().next()).resyncWhenCompacted(),
+                observer);
+    callbacks.execute(observer::reportFirst);
+    return () -> {
+      observer.isClosed = true;
+      watch.close();
+    };
   }
 
   @Override
-  public void onChange(CacheBatch batch) {
-    Revision revision = batch.changes().get(0).revision();
-    for (CacheChange change : batch.changes()) {
-      if (!batch.isDifference() && !change.revision().equals(revision)) {
-        revision = change.revision();
-        reportIfChanged();
-      }
-      if (change instanceof CacheChange.Put put) {
-        queue.put(put.key(), put.kv());
-      } else {
-        queue.remove(change.key());
+  public void onBatch(WatchBatch batch) {
+    reportFirst();
+    List<WatchEvent> events = batch.events();
+    for (int next = 1; next <= events.size(); next++) {
+      WatchEvent event = events.get(next - 1);
+      if (apply(event)
+          && (next == events.size() || !events.get(next).revision().equals(event.revision()))) {
+        report(false);
       }
     }
-    reportIfChanged();
   }
 
-  private void reportIfChanged() {
-    Optional<KeyValue> now = leader();
-    if (!now.equals(last)) {
+  /** Applies an event. Returns whether it was a change, or the last page of a resync. */
+  private boolean apply(WatchEvent event) {
+    if (event instanceof WatchEvent.Resynced page) {
+      if (page.isFirst()) {
+        queue.clear();
+      }
+      put(page.kvs());
+      return page.isLast();
+    }
+    if (event instanceof WatchEvent.Put put) {
+      queue.remove(put.key()); // the put may have detached the key from its lease
+      put(List.of(put.kv()));
+    } else if (event instanceof WatchEvent.Delete delete) {
+      queue.remove(delete.key());
+    }
+    return event instanceof WatchEvent.Change;
+  }
+
+  private void put(List<KeyValue> keys) {
+    role.queue(keys).forEach(kv -> queue.put(kv.key(), kv));
+  }
+
+  private void reportFirst() {
+    if (!isStarted) {
+      isStarted = true;
+      report(true);
+    }
+  }
+
+  private void report(boolean evenIfUnchanged) {
+    Optional<KeyValue> now = role.queue(queue.values()).stream().findFirst();
+    if (!isClosed && (evenIfUnchanged || !now.equals(last))) {
       last = now;
-      listener.accept(now);
+      guard.executeInline(() -> listener.accept(now)); // logs exceptions, so no event is skipped
     }
-  }
-
-  private Optional<KeyValue> leader() {
-    return role.queue(queue.values()).stream().findFirst();
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * close to release the lock. Immutable and thread-safe.
  *
  * <pre>{@code
- * try (HeldLock held = coordination.lock("reports").acquire(Duration.ofSeconds(30))) {
+ * try (HeldLock held = coordination.lock("locks/reports").acquire(Duration.ofSeconds(30))) {
  *   held.kv().put("last-report", "2026-12");
  * }
  * }</pre>
@@ -114,7 +114,7 @@ public final class Lock {
    * @return the holders, oldest first; empty if the lock is free
    */
   public List<LockHolder> holders() {
-    return role.holders(recipes.kv().get(role.keys()).kvs());
+    return role.holders(QueueReader.read(recipes, role, 1).keys());
   }
 
   String name() {

@@ -33,6 +33,7 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
   private static final String READER = "r"; // follows "name/" in a reader's key
   private static final Pattern KEY_END =
       Pattern.compile("/" + READER + "?([0-9a-f]+)-([0-9]{1,18})(?:@([^/]+))?$");
+  private static final Pattern OWNER = Pattern.compile(READER + "?-?[1-9a-f][^/]*");
   private static final Pattern HOLDER_NAME = Pattern.compile("[^/\\p{Cc}\\p{Cs}]{1,128}");
   private static final String PERMITS = "permits: "; // prefix of a semaphore key's value
   private static final Pattern PERMITS_VALUE = Pattern.compile(PERMITS + "([1-9][0-9]{0,9})");
@@ -126,9 +127,13 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
         .toList();
   }
 
-  /** Returns the contenders among {@code found} that currently hold the lock, oldest first. */
-  List<LockHolder> holders(Collection<KeyValue> found) {
-    List<KeyValue> queue = queue(found);
+  /** Returns whether a key under {@code name/} could be a contender's, given a matching lease. */
+  boolean mayBeContender(Bytes key) {
+    return OWNER.matcher(key.from(Bytes.utf8(name + "/").size()).utf8()).matches();
+  }
+
+  /** Returns the contenders in a {@link #queue} that currently hold the lock, oldest first. */
+  List<LockHolder> holders(List<KeyValue> queue) {
     if (queue.isEmpty()) {
       return List.of();
     }

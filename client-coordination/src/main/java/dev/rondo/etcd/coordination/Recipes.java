@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param callbacks the executor for application code, such as listeners
  * @param sessions provides the current session and the TTL
  * @param holderName appended to each contender's key; null if the application has set none
+ * @param prefix the namespace of {@code kv} and {@code background}
  */
 record Recipes(
     Connection connection,
@@ -42,9 +44,24 @@ record Recipes(
     TaskLoop tasks,
     Executor callbacks,
     SessionSource sessions,
-    @Nullable String holderName) {
+    @Nullable String holderName,
+    Bytes prefix) {
   Scheduler scheduler() {
     return tasks.scheduler();
+  }
+
+  HeldLocks heldLocks() {
+    return ((CallObservers.ObservedConnection) connection).shared(HeldLocks.class, HeldLocks::new);
+  }
+
+  ForeignKeys foreignKeys() {
+    return ((CallObservers.ObservedConnection) connection)
+        .shared(ForeignKeys.class, ForeignKeys::new);
+  }
+
+  /** Returns the key range of a queue, including the namespace. */
+  KeyRange fullRange(QueueRole role) {
+    return KeyRange.prefix(prefix.append(role.keys().start()));
   }
 
   /** Tells the connection's call observers that the current thread is starting a call. */
@@ -104,16 +121,17 @@ record Recipes(
         tasks,
         callbacks,
         sessions,
-        holderName);
+        holderName,
+        this.prefix.append(prefix));
   }
 
   /** Returns a copy that gets its sessions from {@code others}. */
   Recipes with(SessionSource others) {
-    return new Recipes(connection, kv, background, tasks, callbacks, others, holderName);
+    return new Recipes(connection, kv, background, tasks, callbacks, others, holderName, prefix);
   }
 
   Recipes withHolderName(String name) {
-    return new Recipes(connection, kv, background, tasks, callbacks, sessions, name);
+    return new Recipes(connection, kv, background, tasks, callbacks, sessions, name, prefix);
   }
 
   /**
@@ -129,7 +147,8 @@ record Recipes(
                 call.timeout(settings.timeout())
                     .waitForReady(settings.isWaitForReady())
                     .exactlyOnce(settings.isExactlyOnce()));
-    return new Recipes(connection, changed, own, tasks, changed.executor(), sessions, holderName);
+    return new Recipes(
+        connection, changed, own, tasks, changed.executor(), sessions, holderName, prefix);
   }
 
   /**

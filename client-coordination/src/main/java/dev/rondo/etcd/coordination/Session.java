@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * try (Session session = coordination.session(Duration.ofSeconds(30))) {
- *   Lock lock = coordination.with(session).lock("reports");
+ *   Lock lock = coordination.with(session).lock("locks/reports");
  * }
  * }</pre>
  *

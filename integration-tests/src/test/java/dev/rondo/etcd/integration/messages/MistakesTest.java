@@ -258,9 +258,9 @@ class MistakesTest {
             "a lock that is taken twice",
             plain(),
             lock("twice").andThen(lock("twice")),
-            "others hold it; waited for",
+            "this client itself holds the lock with this name; waited for",
             "twice/",
-            "Wait longer"));
+            "release first"));
   }
 
   /** All operations that wait for more than one call, with each reason for which they fail. */

@@ -171,7 +171,9 @@ class UnhandledEndTest {
 
     await().until(() -> ends.size() == 2);
     assertThat(ends)
-        .containsOnly(new ConnectionEvent.UnhandledEnd("cache", Code.PERMISSION_DENIED));
+        .containsExactlyInAnyOrder(
+            new ConnectionEvent.UnhandledEnd("cache", Code.PERMISSION_DENIED),
+            new ConnectionEvent.UnhandledEnd("watch", Code.PERMISSION_DENIED));
     assertThat(warnings("a/workers/")).hasSize(1);
     assertThat(warnings("a/scheduler/")).hasSize(1);
   }

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.observer.CallStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /**
  * The list of {@link CallObserver}s that the application has added to one connection. Thread-safe.
@@ -30,6 +31,9 @@ public final class CallObservers {
 
     /** Reports that a codec could not decode a stored value, so that metrics can count it. */
     void reportUndecodable();
+
+    /** Returns the connection's single instance of {@code type}. See {@code Calls.shared}. */
+    <S> S shared(Class<S> type, Supplier<S> make);
   }
 
   private final Scheduler scheduler;

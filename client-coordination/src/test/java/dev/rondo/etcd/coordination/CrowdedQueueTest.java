@@ -1,0 +1,82 @@
+package dev.rondo.etcd.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.testing.CapturedLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests on simulated time the queues that do not fit into the first read. */
+class CrowdedQueueTest extends TwoProcesses {
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+
+  @Test
+  void aLongQueueAmongForeignKeysAdmitsOneContenderAtATime() {
+    putRecords("a");
+    List<CompletableFuture<HeldLock>> queue = new ArrayList<>();
+    for (int i = 0; i < 70; i++) {
+      queue.add(queueFor((i % 2 == 0 ? first : second).lock("a")));
+    }
+
+    for (int i = 0; i < queue.size(); i++) {
+      assertThat(queue).filteredOn(CompletableFuture::isDone).hasSize(i + 1);
+      queue.get(i).join().close();
+      cluster.advance(MOMENT);
+    }
+  }
+
+  @Test
+  void aLongQueueWithoutForeignKeysCausesNoWarning() {
+    List<HeldLock> readers =
+        Stream.generate(() -> first.readLock("a").acquire(FOREVER)).limit(40).toList();
+
+    assertThat(second.lock("a").holders()).hasSameSizeAs(readers);
+    assertThat(second.lock("a").tryAcquire()).isEmpty();
+    assertThat(log.text()).doesNotContain("WARN");
+  }
+
+  @Test
+  void anAcquisitionStartsOverIfEtcdCompactsWhileThePagesAreRead() {
+    putRecords("a");
+    second.lock("a").acquire(FOREVER).close(); // opens the session
+    CompletableFuture<HeldLock> attempt = second.lock("a").acquireAsync(FOREVER);
+
+    kv.compact(kv.put("b", "").header().revision());
+
+    assertThat(cluster.await(attempt).isHeld()).isTrue();
+  }
+
+  @Test
+  void aLockForEachRecordCausesOnlyTenWarnings() {
+    for (int i = 0; i < 15; i++) {
+      kv.put("stock/" + i + "/count", "");
+      first.lock("stock/" + i).acquire(FOREVER).close();
+    }
+
+    assertThat(log.text().lines().filter(line -> line.contains("shares its prefix"))).hasSize(10);
+  }
+
+  @Test
+  void aFailedTryAcquireWritesNothingAgainOnceTheForeignKeysAreGone() {
+    putRecords("a");
+    first.lock("a").tryAcquire().orElseThrow().close();
+    kv.delete(KeyRange.prefix("a/"));
+    first.lock("a").tryAcquire().orElseThrow();
+    var before = kv.get(KeyRange.prefix("a/")).header().revision();
+
+    assertThat(first.lock("a").tryAcquire()).isEmpty();
+
+    assertThat(kv.get(KeyRange.prefix("a/")).header().revision()).isEqualTo(before);
+  }
+
+  private void putRecords(String name) {
+    for (int i = 0; i < 20; i++) {
+      kv.put(name + "/" + i, "record");
+    }
+  }
+}
