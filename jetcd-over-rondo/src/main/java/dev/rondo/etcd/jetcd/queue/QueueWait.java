@@ -55,6 +55,7 @@ final class QueueWait {
 
   private final QueueContext context;
   private final KeyRemovals removals;
+  private final ForeignKeyWarning foreignKeys;
   private final KeyRange queue;
   private final Bytes key;
   private final LeaseId lease;
@@ -94,6 +95,7 @@ final class QueueWait {
   QueueWait(
       QueueContext context,
       KeyRemovals removals,
+      ForeignKeyWarning foreignKeys,
       KeyRange queue,
       Bytes key,
       LeaseId lease,
@@ -101,6 +103,7 @@ final class QueueWait {
     this.newestHeld = newestHeld;
     this.context = context;
     this.removals = removals;
+    this.foreignKeys = foreignKeys;
     this.queue = queue;
     this.key = key;
     this.lease = lease;
@@ -285,6 +288,7 @@ final class QueueWait {
     } else if (older.isEmpty()) {
       hold(own);
     } else {
+      foreignKeys.check(queue, older.get(0));
       await(older.get(0).key(), own.header().revision());
     }
   }

@@ -52,6 +52,7 @@ public final class Queues {
   private final QueueContext context;
   private final AsyncLeaseClient leases;
   private final KeyRemovals removals;
+  private final ForeignKeyWarning foreignKeys;
 
   // Accessed only on the context's serial executor.
   private final Map<Bytes, QueueWait> waits = new HashMap<>();
@@ -69,6 +70,7 @@ public final class Queues {
     context = new QueueContext(kv, tasks, calls);
     leases = LeaseClient.over(connection).async().with(calls.forClients());
     removals = new KeyRemovals(context);
+    foreignKeys = new ForeignKeyWarning(context);
   }
 
   /** Returns the key range of the queue with the given name. */
@@ -140,7 +142,8 @@ public final class Queues {
     return waits.computeIfAbsent(
         key,
         absent -> {
-          QueueWait wait = new QueueWait(context, removals, queue, key, lease, newestHeld());
+          QueueWait wait =
+              new QueueWait(context, removals, foreignKeys, queue, key, lease, newestHeld());
           var unused = wait.ended().thenRun(() -> waits.remove(key));
           return wait;
         });
