@@ -71,7 +71,7 @@ class CoordinationGuideTest {
     CoordinationClient coordination = etcd.coordination();
 
     coordination
-        .election("scheduler")
+        .election("locks/scheduler")
         .leadRepeatedly(
             "10.0.0.7:8080",
             leadership -> {
@@ -82,7 +82,7 @@ class CoordinationGuideTest {
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(etcd.kv().get("schedule")).isPresent();
-    assertThat(coordination.election("scheduler").leader()).isEmpty();
+    assertThat(coordination.election("locks/scheduler").leader()).isEmpty();
   }
 
   private static void schedule(KvClient leader) {
@@ -95,7 +95,7 @@ class CoordinationGuideTest {
     CoordinationClient coordination = etcd.coordination();
     try (Session session = coordination.session(Duration.ofSeconds(30));
         HeldLock held =
-            coordination.with(session).lock("imports").acquire(Duration.ofSeconds(30))) {
+            coordination.with(session).lock("locks/imports").acquire(Duration.ofSeconds(30))) {
       held.kv().put("last-import", "2026-12");
     } // releases the lock, and then revokes the session's lease
 

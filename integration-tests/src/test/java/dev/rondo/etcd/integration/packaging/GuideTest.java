@@ -297,7 +297,8 @@ class GuideTest {
 
   @Test
   void locks() {
-    try (HeldLock held = etcd.coordination().lock("reports").acquire(Duration.ofSeconds(30))) {
+    try (HeldLock held =
+        etcd.coordination().lock("locks/reports").acquire(Duration.ofSeconds(30))) {
       held.kv().put("last-report", "2026-12"); // rejected if the lock is lost
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Stands for election, and counts the steps of its work in etcd while it leads. */
 public final class Candidate {
-  static final String ELECTION = "worker";
+  static final String ELECTION = "locks/worker";
   static final String WORK = "steps";
 
   private Candidate() {}

@@ -34,7 +34,7 @@ public final class ElectedJob {
   public void run() throws InterruptedException {
     etcd.coordination()
         .withTtl(Duration.ofSeconds(10)) // how long the others wait for a leader that has crashed
-        .election("billing")
+        .election("locks/billing")
         .leadRepeatedly(name, leadership -> work(leadership.kv()));
   }
 

@@ -92,6 +92,9 @@ class ElectedJobTest {
   }
 
   private Optional<String> leader() {
-    return etcd.coordination().election("billing").leader().map(found -> found.value().utf8());
+    return etcd.coordination()
+        .election("locks/billing")
+        .leader()
+        .map(found -> found.value().utf8());
   }
 }
