@@ -139,18 +139,17 @@ final class Contender<H extends HeldLock> {
       return "no response from the cluster. Try again, or use a longer timeout";
     }
     String line = awaited.iterator().next().utf8().replaceAll("\\R|\\p{Cc}", "?");
-    String waited = "; waited for " + line + " to be deleted. ";
-    return recipes
-        .heldLocks()
-        .kindHeldAt(recipes.fullRange(role))
-        .map(
-            kind ->
-                "this client itself holds the "
-                    + kind
-                    + " with this name"
-                    + waited
-                    + "If the caller is that holder, release first, because an acquisition cannot be nested, upgraded or downgraded. Otherwise, wait longer")
-        .orElse("others hold it" + waited + "Wait longer, or have them release it");
+    Optional<String> own = recipes.heldLocks().kindHeldAt(recipes.fullRange(role));
+    if (own.isPresent()) {
+      return "this client itself holds the "
+          + own.get()
+          + " with this name; waited for "
+          + line
+          + " to be deleted. If the caller is that holder, release first, because an acquisition cannot be nested, upgraded or downgraded. Otherwise, wait longer";
+    }
+    return "others hold it; waited for "
+        + line
+        + " to be deleted. Wait longer, or have them release it";
   }
 
   private AsyncKvClient kv() {
@@ -399,7 +398,8 @@ final class Contender<H extends HeldLock> {
   private void hold(QueueKey own) {
     if (own.session().isAlive()) {
       H held = hold.apply(own);
-      recipes.heldLocks().add(held); // first, because the caller may release the lock at once
+      // Added before the caller gets the lock, because the caller may release it at once.
+      recipes.heldLocks().add(held, role.operation(), recipes.fullRange(role), held::isHeld);
       isHolding = outcome.complete(Optional.of(held));
       if (isHolding) {
         var unused = own.loss().thenRun(() -> recipes.heldLocks().remove(held));

@@ -230,11 +230,6 @@ public class HeldLock implements AutoCloseable {
     return key;
   }
 
-  /** Returns the key range of the lock's queue, including the namespace. */
-  KeyRange fullRange() {
-    return recipes.fullRange(key.role());
-  }
-
   Scheduler scheduler() {
     return recipes.scheduler();
   }

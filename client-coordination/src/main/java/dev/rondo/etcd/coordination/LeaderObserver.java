@@ -2,6 +2,8 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -17,12 +19,12 @@ import java.util.function.Consumer;
 /**
  * Implements {@link Election#observe}. Watches the election's keys, and calls the application's
  * listener whenever the leader or its value changes. It keeps only the candidates' keys, whereas a
- * cache would also load and keep all {@linkplain ForeignKeys foreign keys}.
+ * cache would also load and keep all other keys under the name.
  */
 final class LeaderObserver implements WatchListener {
   private final QueueRole role;
   private final Consumer<Optional<KeyValue>> listener;
-  private final SerialExecutor guard = new SerialExecutor(Runnable::run, "an election's listener");
+  private final Revision start;
   private volatile boolean isClosed;
 
   // Confined to the serial executor on which the watch calls this listener.
@@ -30,8 +32,9 @@ final class LeaderObserver implements WatchListener {
   private Optional<KeyValue> last = Optional.empty();
   private boolean isStarted;
 
-  private LeaderObserver(QueueRole role, Consumer<Optional<KeyValue>> listener) {
+  private LeaderObserver(QueueRole role, Revision start, Consumer<Optional<KeyValue>> listener) {
     this.role = role;
+    this.start = start;
     this.listener = listener;
   }
 
@@ -39,7 +42,7 @@ final class LeaderObserver implements WatchListener {
   static CacheSubscription start(
       Recipes recipes, QueueRole role, Consumer<Optional<KeyValue>> listener) {
     QueueReader.Contenders now = QueueReader.read(recipes, role, Integer.MAX_VALUE);
-    var observer = new LeaderObserver(role, listener);
+    var observer = new LeaderObserver(role, now.revision(), listener);
     observer.put(now.keys());
     var callbacks = new SerialExecutor(recipes.callbacks());
     Watch watch =
@@ -65,7 +68,7 @@ final class LeaderObserver implements WatchListener {
       WatchEvent event = events.get(next - 1);
       if (apply(event)
           && (next == events.size() || !events.get(next).revision().equals(event.revision()))) {
-        report(false);
+        report(event.revision(), false);
       }
     }
   }
@@ -95,15 +98,15 @@ final class LeaderObserver implements WatchListener {
   private void reportFirst() {
     if (!isStarted) {
       isStarted = true;
-      report(true);
+      report(start, true);
     }
   }
 
-  private void report(boolean evenIfUnchanged) {
+  private void report(Revision revision, boolean evenIfUnchanged) {
     Optional<KeyValue> now = role.queue(queue.values()).stream().findFirst();
     if (!isClosed && (evenIfUnchanged || !now.equals(last))) {
       last = now;
-      guard.executeInline(() -> listener.accept(now)); // logs exceptions, so no event is skipped
+      ListenerCalls.runOrSkip("a change", revision, () -> listener.accept(now));
     }
   }
 }

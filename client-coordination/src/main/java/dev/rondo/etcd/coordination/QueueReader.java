@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
@@ -141,7 +142,7 @@ final class QueueReader {
     boolean hasForeignKeys = queue.size() < allKeys;
     recipes.foreignKeys().record(id, hasForeignKeys);
     if (hasForeignKeys) {
-      recipes.foreignKeys().warn(role.operation(), recipes.fullRange(role));
+      recipes.foreignKeys().warnOnce(role.operation(), recipes.fullRange(role));
     }
     return queue;
   }

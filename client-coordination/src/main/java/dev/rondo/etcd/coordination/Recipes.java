@@ -13,6 +13,8 @@ import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.observer.CallStart;
+import dev.rondo.etcd.coordination.shared.ForeignKeys;
+import dev.rondo.etcd.coordination.shared.HeldLocks;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;

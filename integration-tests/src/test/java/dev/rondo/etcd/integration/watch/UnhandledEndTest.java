@@ -242,7 +242,7 @@ class UnhandledEndTest {
   }
 
   @Test
-  void closingTheClientLogsNoWarning() {
+  void closingTheClientWarnsOnlyAboutTheLockThatIsStillHeld() {
     RecordedEvents last = new RecordedEvents();
     alice.kv().watch(ORDERS, batch -> {});
     KeyCache cache = alice.kv().cache(ORDERS);
@@ -254,7 +254,7 @@ class UnhandledEndTest {
 
     last.awaitEnd();
     await().until(() -> cache.end().isPresent());
-    assertThat(warnings("")).isEmpty();
+    assertThat(warnings("")).singleElement().asString().contains("still held the lock", "a/lock/");
   }
 
   @Test

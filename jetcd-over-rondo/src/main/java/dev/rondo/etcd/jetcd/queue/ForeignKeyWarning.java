@@ -36,14 +36,15 @@ final class ForeignKeyWarning {
         context
             .kv()
             .get(awaited.key())
-            .thenAccept(found -> found.filter(kv -> !isLockKey(kv)).ifPresent(kv -> warn(queue)));
+            .thenAccept(
+                found -> found.filter(kv -> !isLockKey(kv)).ifPresent(kv -> warnOnce(queue)));
   }
 
   private static boolean isLockKey(KeyValue kv) {
     return LockKeys.afterLease(kv.key().utf8(), kv.lease().value()).isPresent();
   }
 
-  private void warn(KeyRange queue) {
+  private void warnOnce(KeyRange queue) {
     if (!hasWarned) {
       hasWarned = true;
       log.warn(

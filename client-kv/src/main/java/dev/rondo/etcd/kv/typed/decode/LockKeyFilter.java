@@ -49,18 +49,18 @@ public final class LockKeyFilter {
   /** Warns if a key that is being decoded may be a lock key. */
   void checkValue(KeyValue kv, Bytes prefix, boolean isUndecodable) {
     if (!hasWarned.get() && (looksLikeLockKey(kv) || (isUndecodable && afterLease(kv).isEmpty()))) {
-      warn(prefix);
+      warnOnce(prefix);
     }
   }
 
   /** Warns if a deleted key, whose lease is unknown, may have been a lock key. */
   void checkDelete(Bytes key, Bytes prefix) {
     if (!hasWarned.get() && RONDO_KEY.matcher(key.utf8()).find()) {
-      warn(prefix);
+      warnOnce(prefix);
     }
   }
 
-  private void warn(Bytes prefix) {
+  private void warnOnce(Bytes prefix) {
     if (hasWarned.compareAndSet(false, true)) {
       log.warn(
           "the typed view of {} has found a key that looks like the key of a lock or an election,"

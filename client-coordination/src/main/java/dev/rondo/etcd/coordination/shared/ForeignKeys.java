@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination;
+package dev.rondo.etcd.coordination.shared;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
@@ -11,10 +11,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers, for one connection, which queues have <em>foreign keys</em>: keys under a lock's name
- * that do not belong to its contenders. A finding only determines how {@link QueueReader} reads a
- * queue, so an outdated finding costs time but cannot break mutual exclusion. Thread-safe.
+ * that do not belong to its contenders. A finding only determines how the client reads a queue, so
+ * an outdated finding costs time but cannot break mutual exclusion. Thread-safe.
  */
-final class ForeignKeys {
+public final class ForeignKeys {
   private static final Logger log = LoggerFactory.getLogger(ForeignKeys.class);
 
   private static final int MAX_FINDINGS = 1024;
@@ -22,7 +22,8 @@ final class ForeignKeys {
   /** Limits the warnings of an application that has a lock for each of its records. */
   private static final int MAX_WARNINGS = 10;
 
-  enum Finding {
+  /** Whether the latest read of a queue has found foreign keys. */
+  public enum Finding {
     UNKNOWN,
     ABSENT,
     PRESENT
@@ -32,11 +33,11 @@ final class ForeignKeys {
   private final Map<Bytes, Finding> findings = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<KeyRange> warned = new HashSet<>();
 
-  synchronized Finding of(Bytes queue) {
+  public synchronized Finding of(Bytes queue) {
     return findings.getOrDefault(queue, Finding.UNKNOWN);
   }
 
-  synchronized void record(Bytes queue, boolean hasForeignKeys) {
+  public synchronized void record(Bytes queue, boolean hasForeignKeys) {
     findings.put(queue, hasForeignKeys ? Finding.PRESENT : Finding.ABSENT);
     if (findings.size() > MAX_FINDINGS) {
       findings.remove(findings.keySet().iterator().next());
@@ -44,7 +45,7 @@ final class ForeignKeys {
   }
 
   /** Logs a warning, unless one has already been logged for this range. */
-  void warn(String operation, KeyRange keys) {
+  public void warnOnce(String operation, KeyRange keys) {
     if (isFirstWarning(keys)) {
       log.warn(
           "the {} at {} shares its prefix with other keys, which slow it down and block etcdctl"

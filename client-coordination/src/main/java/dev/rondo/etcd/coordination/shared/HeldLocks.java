@@ -1,0 +1,73 @@
+package dev.rondo.etcd.coordination.shared;
+
+import dev.rondo.etcd.api.KeyRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The locks, permits and leaderships that are held through one connection. The connection closes
+ * this object before it closes the leases. Thread-safe.
+ */
+public final class HeldLocks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HeldLocks.class);
+
+  /** Limits the length of the warning. */
+  private static final int MAX_NAMES = 10;
+
+  private record Entry(String kind, KeyRange keys, BooleanSupplier isHeld) {}
+
+  private final Map<Object, Entry> locks = new ConcurrentHashMap<>();
+
+  /**
+   * Adds a lock.
+   *
+   * @param kind such as "read lock"
+   * @param keys the range of the lock's queue, including the namespace
+   */
+  public void add(Object lock, String kind, KeyRange keys, BooleanSupplier isHeld) {
+    locks.put(lock, new Entry(kind, keys, isHeld));
+  }
+
+  public void remove(Object lock) {
+    locks.remove(lock);
+  }
+
+  /** Returns the kind of lock that is held in the queue {@code keys}, if any. */
+  public Optional<String> kindHeldAt(KeyRange keys) {
+    return held().filter(lock -> lock.keys().equals(keys)).map(Entry::kind).findAny();
+  }
+
+  private Stream<Entry> held() {
+    return locks.values().stream().filter(lock -> lock.isHeld().getAsBoolean());
+  }
+
+  /** Warns about the locks that are still held. */
+  @Override
+  public synchronized void close() {
+    List<String> names =
+        held()
+            .map(lock -> "the " + lock.kind() + " at " + lock.keys())
+            .distinct()
+            .sorted()
+            .toList();
+    locks.clear();
+    if (!names.isEmpty()) {
+      int more = names.size() - MAX_NAMES;
+      String listed = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));
+      if (more > 0) {
+        listed += " and " + more + " more";
+      }
+      log.warn(
+          "the client was closed while it still held {}. Another process can take over when the"
+              + " lease expires, even if this process is still working. Release locks and close"
+              + " campaigns before you close the client",
+          listed);
+    }
+  }
+}
