@@ -73,7 +73,7 @@ public final class WorkQueue {
             return attempt(job, claim.kv());
           }
         } catch (EtcdException e) {
-          skip("job " + id(job).utf8(), e);
+          skip("a job at " + KeyRange.key(job.key()), e); // a range prints a long key shortened
         }
       }
     } catch (EtcdException e) { // the job stays in the queue, whatever the call's outcome
