@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.testing.CapturedLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +44,16 @@ class CrowdedQueueTest extends TwoProcesses {
   @Test
   void anAcquisitionStartsOverIfEtcdCompactsWhileThePagesAreRead() {
     putRecords("a");
-    second.lock("a").acquire(FOREVER).close(); // opens the session
-    CompletableFuture<HeldLock> attempt = second.lock("a").acquireAsync(FOREVER);
+    first.lock("a").acquire(FOREVER).close(); // opens the session
+    CompletableFuture<HeldLock> attempt = first.lock("a").acquireAsync(FOREVER);
+    cluster.advance(Duration.ofMillis(1)); // sends the put
+    process.pause();
+    cluster.advance(MOMENT);
+    assertThat(kv.get(KeyRange.prefix("a/")).count()).isEqualTo(21);
+    assertThat(attempt).isNotDone();
 
     kv.compact(kv.put("b", "").header().revision());
+    process.resume();
 
     assertThat(cluster.await(attempt).isHeld()).isTrue();
   }
