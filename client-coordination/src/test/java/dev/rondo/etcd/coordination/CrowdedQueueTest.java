@@ -73,7 +73,7 @@ class CrowdedQueueTest extends TwoProcesses {
     putRecords("a");
     first.lock("a").tryAcquire().orElseThrow().close();
     kv.delete(KeyRange.prefix("a/"));
-    first.lock("a").tryAcquire().orElseThrow();
+    assertThat(first.lock("a").tryAcquire()).isPresent();
     var before = kv.get(KeyRange.prefix("a/")).header().revision();
 
     assertThat(first.lock("a").tryAcquire()).isEmpty();
