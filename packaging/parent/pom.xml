@@ -72,6 +72,7 @@
     <reactor.version>3.9.0</reactor.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <mima.version>2.4.34</mima.version>
+    <tomcat.version>11.0.27</tomcat.version>
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
 

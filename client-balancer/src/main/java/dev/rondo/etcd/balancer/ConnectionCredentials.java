@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,7 +63,7 @@ final class ConnectionCredentials {
 
   /** Uses {@code next} for all future handshakes. If this method throws, nothing has changed. */
   synchronized void replace(Tls next) {
-    bundle = next.bundle();
+    bundle = NettyThreadLocals.removeAfter(next::bundle);
     tls = next;
     ConnectionLog.get().info("the TLS settings were replaced{}", describe(bundle.certificate()));
     startReloading();

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.libraries.LibraryAdvice;
 import dev.rondo.etcd.balancer.libraries.LibraryCheck;
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.util.List;
@@ -40,8 +41,11 @@ final class ConnectionFactory {
     Environment environment = settings.environment();
     Scheduler scheduler = environment == null ? Scheduler.start() : environment.newScheduler();
     try {
-      LibraryCheck.run();
-      return new GrpcConnection(settings, source, tls, listener, observers, scheduler);
+      return NettyThreadLocals.removeAfter(
+          () -> {
+            LibraryCheck.run();
+            return new GrpcConnection(settings, source, tls, listener, observers, scheduler);
+          });
     } catch (LinkageError e) {
       scheduler.close();
       throw EtcdException.of(

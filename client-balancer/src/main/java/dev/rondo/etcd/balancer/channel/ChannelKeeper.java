@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.List;
@@ -174,7 +175,7 @@ final class ChannelKeeper {
       }
       boolean avoidsShared = needsLoops || gone.ownLoops() != null || builders.hasEndedEventLoop();
       Duration nextMinAge = backoff.next();
-      next = open(avoidsShared);
+      next = NettyThreadLocals.removeAfter(() -> open(avoidsShared));
       minAge = nextMinAge;
       current = next;
       hasWarned.set(false);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.connector;
 
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import io.grpc.SynchronizationContext;
 import java.util.concurrent.Executor;
 
@@ -22,6 +23,8 @@ public final class MonitoredContext implements Executor {
 
   @Override
   public void execute(Runnable task) {
+    // This thread may also run other tasks of the context, which may open TCP connections.
+    boolean needsRemoval = NettyThreadLocals.needsRemoval();
     context.execute(
         () -> {
           try {
@@ -31,6 +34,7 @@ public final class MonitoredContext implements Executor {
             throw e;
           }
         });
+    NettyThreadLocals.removeIf(needsRemoval);
   }
 
   /**

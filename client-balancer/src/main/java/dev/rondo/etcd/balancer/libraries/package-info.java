@@ -3,7 +3,8 @@
  * and tells the user which libraries to change. Internal; not for use by applications.
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.libraries.LibraryCheck}. {@code NettyFlightRecorder}
- * is unrelated to that check, and works around a class loader leak in Netty.
+ * and {@code NettyThreadLocals} are unrelated to that check, and work around class loader leaks in
+ * Netty.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.libraries;

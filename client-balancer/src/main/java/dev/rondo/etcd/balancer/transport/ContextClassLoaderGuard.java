@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import io.grpc.ManagedChannel;
 import java.util.function.Supplier;
 
@@ -17,14 +18,15 @@ public final class ContextClassLoaderGuard {
 
   /**
    * Runs an action that may start shared threads, with gRPC's class loader as the context class
-   * loader, and returns the action's result.
+   * loader, and returns the action's result. The action leaves no {@linkplain NettyThreadLocals
+   * thread-local map} behind.
    */
   public static <T> T start(Supplier<T> action) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(ManagedChannel.class.getClassLoader());
     try {
-      return action.get();
+      return NettyThreadLocals.removeAfter(action);
     } finally {
       thread.setContextClassLoader(before);
     }

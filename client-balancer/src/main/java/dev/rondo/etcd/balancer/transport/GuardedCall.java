@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
@@ -44,10 +45,13 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     this.executor = options.getExecutor();
     this.attempt = CallAttempt.of(options);
     this.explain = explain;
+    boolean needsRemoval = NettyThreadLocals.needsRemoval();
     try {
       call = make.apply(this);
     } catch (Throwable e) {
       creationFailure = e;
+    } finally {
+      NettyThreadLocals.removeIf(needsRemoval);
     }
   }
 
@@ -88,10 +92,13 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     isCancelled = true;
     ClientCall<Q, R> below = call;
     if (below != null) {
+      boolean needsRemoval = NettyThreadLocals.needsRemoval();
       try {
         below.cancel(message, cause);
       } catch (Throwable e) {
         end(Status.CANCELLED.withDescription(message).withCause(e));
+      } finally {
+        NettyThreadLocals.removeIf(needsRemoval);
       }
     }
   }
@@ -105,6 +112,7 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     if (below == null || isOver || isCancelled) { // gRPC throws if an ended call is used
       return false;
     }
+    boolean needsRemoval = NettyThreadLocals.needsRemoval();
     try {
       action.accept(below);
       return true;
@@ -113,6 +121,8 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         fail(e);
       }
       return false;
+    } finally {
+      NettyThreadLocals.removeIf(needsRemoval);
     }
   }
 
