@@ -3,6 +3,8 @@ package dev.rondo.etcd.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
@@ -90,23 +92,52 @@ public class AsyncClusterClient {
   /** Adds a voting member. See {@link ClusterClient#add}. */
   public CompletableFuture<MemberAdded> add(URI... peerUrls) {
     requireNonNull(peerUrls, "peerUrls");
-    return add(false, peerUrls);
+    return add(calls, addRequest(false, peerUrls));
   }
 
   /** Adds a learner (a non-voting member). See {@link ClusterClient#addLearner}. */
   public CompletableFuture<MemberAdded> addLearner(URI... peerUrls) {
     requireNonNull(peerUrls, "peerUrls");
-    return add(true, peerUrls);
+    MemberAddRequest request = addRequest(true, peerUrls);
+    String operation = Rpcs.Cluster.ADD.operation();
+    return calls.observe(
+        operation,
+        steps -> {
+          SharedDeadline deadline = new SharedDeadline(steps, operation);
+          CompletableFuture<MemberAdded> adding = add(steps, request);
+          return Operations.chain(
+              operation,
+              adding,
+              (added, failure) ->
+                  failure instanceof EtcdException e && e.code() == Code.TOO_MANY_LEARNERS
+                      ? failWithLearners(deadline.calls(), e)
+                      : adding);
+        });
   }
 
-  private CompletableFuture<MemberAdded> add(boolean isLearner, URI... peerUrls) {
+  /** Fails with {@code rejection}, which also names the learners if the members can be listed. */
+  private static CompletableFuture<MemberAdded> failWithLearners(
+      Calls calls, EtcdException rejection) {
+    return Operations.chain(
+        rejection.operation(),
+        new AsyncClusterClient(calls.background()).list(),
+        (members, failure) -> {
+          throw members == null ? rejection : MembershipErrors.withLearners(rejection, members);
+        });
+  }
+
+  private static MemberAddRequest addRequest(boolean isLearner, URI... peerUrls) {
+    return MemberAddRequest.newBuilder()
+        .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
+        .setIsLearner(isLearner)
+        .build();
+  }
+
+  private static CompletableFuture<MemberAdded> add(Calls calls, MemberAddRequest request) {
     return MemberChanges.call(
         calls,
         Rpcs.Cluster.ADD,
-        MemberAddRequest.newBuilder()
-            .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
-            .setIsLearner(isLearner)
-            .build(),
+        request,
         answer -> new MemberAdded(member(answer.getMember()), members(answer.getMembersList())));
   }
 

@@ -185,7 +185,8 @@ public class ClusterClient {
    * member.
    *
    * <p>Fails with the same error codes as {@link #add}. Also fails with {@code TOO_MANY_LEARNERS}
-   * if the cluster already has its maximum number of learners, which is one by default.
+   * if the cluster already has its maximum number of learners, which is one by default. The message
+   * then says which learners to promote or remove.
    *
    * @param peerUrls the URLs at which the other members will reach the learner; at least one, each
    *     of the form {@code http(s)://host:port}

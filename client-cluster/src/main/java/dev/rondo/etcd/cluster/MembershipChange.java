@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,7 +215,7 @@ final class MembershipChange implements AutoCloseable {
     try {
       steps.take(
           StepKind.ADD,
-          () -> addLearner(peerUrl, members),
+          () -> cluster.addLearner(peerUrl).members(),
           after -> find(after, peerUrl).map(added -> new MemberAdded(added, after)));
     } catch (EtcdException e) {
       if (e == listenerFailure || e.code() != Code.UNHEALTHY || leaving.isEmpty()) {
@@ -228,28 +227,6 @@ final class MembershipChange implements AutoCloseable {
       }
       requireQuorumWithout(leaving.get(), statuses);
       remove(leaving.get(), members);
-    }
-  }
-
-  /**
-   * Adds a learner, and returns the updated member list. If etcd rejects the request with {@code
-   * TOO_MANY_LEARNERS}, this method puts the existing learners into the error message, because
-   * etcd's error does not identify them.
-   */
-  private List<Member> addLearner(URI peerUrl, List<Member> members) {
-    try {
-      return cluster.addLearner(peerUrl).members();
-    } catch (EtcdException e) {
-      String learners =
-          members.stream()
-              .filter(Member::isLearner)
-              .map(learner -> MembershipErrors.name(learner) + " (ID " + learner.id() + ")")
-              .collect(Collectors.joining(", "));
-      if (e.code() != Code.TOO_MANY_LEARNERS || learners.isEmpty()) {
-        throw e;
-      }
-      String detail = "the cluster allows no further learner; first promote or remove " + learners;
-      throw EtcdException.of(e.code(), e.outcome(), e.operation(), detail, e);
     }
   }
 

@@ -3,11 +3,12 @@ package dev.rondo.etcd.cluster;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
- * Creates the exceptions with which the client itself rejects a step of a membership change,
- * because the step would be unsafe or is not possible yet. The step has not been sent to etcd, so
- * the outcome is always {@code NOT_APPLIED}.
+ * Creates the exceptions for a step of a membership change that would be unsafe or is not possible
+ * yet. The outcome is always {@code NOT_APPLIED}.
  */
 final class MembershipErrors {
   private MembershipErrors() {}
@@ -29,6 +30,22 @@ final class MembershipErrors {
                 ? " does not respond. Check that its server is running, and that this client"
                     + " can reach its client URLs"
                 : " has not started. Start its server with --initial-cluster-state=existing"));
+  }
+
+  /**
+   * Adds the learners among {@code members} to a {@code TOO_MANY_LEARNERS} error, because etcd does
+   * not identify them.
+   */
+  static EtcdException withLearners(EtcdException e, List<Member> members) {
+    String learners =
+        members.stream()
+            .filter(Member::isLearner)
+            .map(learner -> name(learner) + " (ID " + learner.id() + ")")
+            .collect(Collectors.joining(", "));
+    String detail = "the cluster allows no further learner; first promote or remove " + learners;
+    return learners.isEmpty()
+        ? e
+        : EtcdException.of(e.code(), e.outcome(), e.operation(), detail, e);
   }
 
   /**

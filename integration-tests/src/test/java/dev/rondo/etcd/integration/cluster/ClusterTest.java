@@ -160,6 +160,20 @@ class ClusterTest {
   }
 
   @Test
+  void reportsTheLearnerThatBlocksAnotherLearner() {
+    MemberId stale = cluster.addLearner(NOBODY).member().id();
+
+    var thrown =
+        catchThrowableOfType(
+            EtcdException.class, () -> cluster.addLearner(URI.create("http://127.0.0.1:2")));
+
+    cluster.remove(stale);
+    assertThat(thrown.code()).isEqualTo(Code.TOO_MANY_LEARNERS);
+    assertThat(thrown)
+        .hasMessageContaining("first promote or remove the member at %s (ID %s)", NOBODY, stale);
+  }
+
+  @Test
   void backToBackMembershipChangesAreNotDropped() {
     for (int i = 0; i < Lengths.of(100, 3000); i++) {
       assertThat(codeOf(() -> cluster.update(UNKNOWN, NOBODY))).isEqualTo(Code.MEMBER_NOT_FOUND);
