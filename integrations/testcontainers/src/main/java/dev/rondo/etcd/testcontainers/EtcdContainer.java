@@ -31,7 +31,8 @@ import org.testcontainers.utility.DockerImageName;
  *
  * <p>The member keeps its endpoint and its data across {@link #kill}, {@link #terminate} and {@link
  * #restart}. As with any Testcontainers container, {@link #stop} and {@link #close} remove the
- * container and its data.
+ * container and its data. If you then call {@link #start} again, the new, empty member has the same
+ * endpoint, unless another process has taken the port.
  */
 public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   /** The port on which etcd listens for clients inside the container. */
@@ -48,6 +49,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
   private final IntSupplier hostPorts;
   private final List<String> extraFlags = new ArrayList<>();
   private final HealthWait healthWait = new HealthWait();
+  private int hostPort; // 0 until a port has been chosen
   private @Nullable String outputOfFailedStart; // null except while start() is running
 
   /**
@@ -131,6 +133,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
         if (!mayBeThePort || attempt == PORT_ATTEMPTS) {
           throw explained(e);
         }
+        hostPort = 0;
       } finally {
         outputOfFailedStart = null;
       }
@@ -153,7 +156,10 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
 
   @Override
   protected void configure() {
-    int hostPort = hostPorts.getAsInt();
+    // A client may outlive the previous container, for example in a context that Spring has cached.
+    if (hostPort == 0) {
+      hostPort = hostPorts.getAsInt();
+    }
     addExposedPort(CLIENT_PORT);
     setPortBindings(List.of(hostPort + ":" + CLIENT_PORT));
     List<String> peers = allNames.stream().map(each -> each + "=" + peerUrl(each)).toList();
