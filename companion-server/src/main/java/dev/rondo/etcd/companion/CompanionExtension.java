@@ -18,7 +18,10 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * A JUnit Jupiter extension that starts a {@link CompanionCluster} before your tests and closes it
@@ -35,11 +38,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * <p>If the field is static, all tests of the class and its nested classes share one cluster;
- * otherwise each test gets a new cluster. A shared cluster keeps its data from one test to the
- * next, but not its faults: the extension calls {@link CompanionCluster#repair} before each test,
- * unless another test is running in parallel. Members that a client has removed from the cluster
- * stay down.
+ * <p>If the field is static, or the class has {@code @TestInstance(PER_CLASS)}, all tests of the
+ * class and its nested classes share one cluster; otherwise each test gets a new cluster. Spring
+ * test classes that inherit a static field all share one cluster, because Spring reuses their
+ * application context, unless they have {@code @DirtiesContext}.
+ *
+ * <p>A shared cluster keeps its data from one test to the next, but not its faults: the extension
+ * calls {@link CompanionCluster#repair} before each test, unless another test is running in
+ * parallel. Members that a client has removed from the cluster stay down.
  *
  * <p>When a test fails, the extension saves the cluster's event log and an HTML page that shows the
  * test's last calls. It writes both files to {@code target/companion-logs}, or to {@code
@@ -100,6 +106,28 @@ public final class CompanionExtension
     if (classes++ == 0) {
       cluster = builder.start();
     }
+    if (isInheritedBySpringTest(context.getRequiredTestClass())) {
+      classes++;
+      var endOfRun = new EndOfRun();
+      context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(endOfRun, endOfRun);
+    }
+  }
+
+  /**
+   * Returns whether Spring may pass this class's application context, with a client of this
+   * cluster, on to another subclass of the class that declares the extension.
+   */
+  private boolean isInheritedBySpringTest(Class<?> test) {
+    return AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class).stream()
+            .flatMap(extensions -> Stream.of(extensions.value()))
+            .anyMatch(extension -> extension.getSimpleName().equals("SpringExtension"))
+        && Stream.of(test.getAnnotations())
+            .noneMatch(each -> each.annotationType().getSimpleName().equals("DirtiesContext"))
+        && Stream.concat(Stream.ofNullable(test.getSuperclass()), Stream.of(test.getInterfaces()))
+            .anyMatch(
+                base ->
+                    AnnotationSupport.findAnnotatedFieldValues(base, RegisterExtension.class)
+                        .contains(this));
   }
 
   @Override
@@ -136,6 +164,10 @@ public final class CompanionExtension
 
   @Override
   public synchronized void afterAll(ExtensionContext context) {
+    release();
+  }
+
+  private synchronized void release() {
     if (--classes == 0) {
       close();
     }
@@ -190,5 +222,14 @@ public final class CompanionExtension
   @Override
   public String toString() {
     return "CompanionExtension[" + Objects.requireNonNullElse(cluster, builder) + "]";
+  }
+
+  /** Keeps the cluster for one test class until JUnit has run all classes. */
+  @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
+  private final class EndOfRun implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+    @Override
+    public void close() {
+      release();
+    }
   }
 }

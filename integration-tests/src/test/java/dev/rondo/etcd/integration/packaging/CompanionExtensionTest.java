@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -146,6 +148,35 @@ class CompanionExtensionTest {
       void inside() {
         seen.add(etcd.cluster());
       }
+    }
+  }
+
+  @Test
+  void theTestsOfAPerClassInstanceShareAClusterAsTheGuideSays() {
+    EngineTestKit.engine("junit-jupiter")
+        .selectors(selectClass(PerClass.class))
+        .execute()
+        .testEvents()
+        .assertStatistics(tests -> tests.succeeded(2));
+
+    assertThat(Path.of("../docs/guide/testing.md"))
+        .content()
+        .contains("`@TestInstance(PER_CLASS)` | All tests of the class");
+  }
+
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class PerClass {
+    @RegisterExtension final CompanionExtension etcd = CompanionExtension.members(1);
+    private CompanionCluster first;
+
+    @BeforeAll
+    void connect() {
+      first = etcd.cluster();
+    }
+
+    @RepeatedTest(2)
+    void usesTheClusterOfBeforeAll() {
+      assertThat(etcd.cluster()).isSameAs(first);
     }
   }
 
