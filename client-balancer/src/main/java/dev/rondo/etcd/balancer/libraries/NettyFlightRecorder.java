@@ -1,11 +1,11 @@
 package dev.rondo.etcd.balancer.libraries;
 
-import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Netty's support for Java Flight Recorder from leaking an application's class loader.
@@ -33,7 +33,7 @@ public final class NettyFlightRecorder {
       if (System.getProperty(SWITCH) == null && isUnloadable(netty)) {
         initializeWithSwitchOff(netty);
         if (hasListener(netty) && isWebApplication(netty)) {
-          ConnectionLog.get()
+          LoggerFactory.getLogger(NettyFlightRecorder.class)
               .warn(
                   "Netty's flight recorder listener will keep this application in memory after it"
                       + " is undeployed, because Netty was used before the first client was built."

@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 /**
  * Keeps Netty's thread-local map from leaking an application's class loader.
  *
- * <p>Netty leaves a map in each thread that builds a channel or sends a request, and only that
- * thread can remove the map. An application server's threads outlive the application, so code that
- * may reach Netty on a caller's thread removes the map before it returns. A map that existed before
- * belongs to the application's own use of Netty, and is left alone.
+ * <p>Netty leaves a map in each thread that builds a channel, sends a request or reads a response,
+ * and only that thread can remove the map. An application server's threads outlive the application,
+ * so code that may reach Netty on a caller's thread removes the map before it returns. A map that
+ * existed before belongs to the application's own use of Netty, and is left alone.
  */
 public final class NettyThreadLocals {
   private static final boolean CAN_LEAK = canLeak();

@@ -7,7 +7,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 
 /**
@@ -42,25 +41,13 @@ public final class RedeployProgram {
     System.exit(0);
   }
 
-  /**
-   * Uses an application on a thread that ends, because Netty's thread-local variables keep its
-   * classes. Servers replace the threads that an undeployed application has used.
-   */
   private static WeakReference<ClassLoader> deployAndUndeploy(
       String endpoint, URLClassLoader loader) throws Exception {
-    FutureTask<WeakReference<ClassLoader>> task =
-        new FutureTask<>(
-            () -> {
-              Application application = new Application(endpoint, loader);
-              application.use();
-              application.client.close();
-              loader.close(); // immediately
-              return new WeakReference<>(loader);
-            });
-    Thread thread = new Thread(task);
-    thread.start();
-    thread.join();
-    return task.get();
+    Application application = new Application(endpoint, loader);
+    application.use();
+    application.client.close();
+    loader.close(); // immediately
+    return new WeakReference<>(loader);
   }
 
   private static URLClassLoader loader(String classPath, ClassLoader parent)

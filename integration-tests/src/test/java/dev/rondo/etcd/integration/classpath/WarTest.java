@@ -230,7 +230,8 @@ class WarTest {
                 "-XX:+UseSerialGC",
                 // clears soft references, as a JVM does when memory is short
                 "-XX:SoftRefLRUPolicyMSPerMB=0",
-                // as in Tomcat's start script, which lets Tomcat find and report leaks
+                // as in Tomcat's start script: a log for each application, and reports of leaks
+                "-Djava.util.logging.manager=org.apache.juli.ClassLoaderLogManager",
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "--add-opens=java.base/java.io=ALL-UNNAMED",
                 "--add-opens=java.base/java.util.concurrent=ALL-UNNAMED",

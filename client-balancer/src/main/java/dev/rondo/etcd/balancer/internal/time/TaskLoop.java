@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.internal.time;
 
+import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -47,7 +48,10 @@ public final class TaskLoop implements Executor {
 
   /** See {@link SerialExecutor#executeInline}. */
   public void executeInline(Runnable task) {
+    // An application's thread may also run a task that releases the Netty buffer of a response.
+    boolean needsRemoval = NettyThreadLocals.needsRemoval();
     tasks.executeInline(task);
+    NettyThreadLocals.removeIf(needsRemoval);
   }
 
   /**
