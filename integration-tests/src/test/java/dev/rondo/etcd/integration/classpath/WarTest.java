@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.integration.classpath.war.PlainWebApplication;
+import dev.rondo.etcd.integration.classpath.war.TomcatProgram;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -168,7 +170,7 @@ class WarTest {
   }
 
   private Path plainWar(HostApplication host, String client) throws Exception {
-    Path directory = Path.of(getClass().getPackageName().replace('.', '/'));
+    Path directory = Path.of(PlainWebApplication.class.getPackageName().replace('.', '/'));
     Path classes = Files.createDirectories(folder.resolve("classes").resolve(directory));
     String name = PlainWebApplication.class.getSimpleName();
     try (var files =

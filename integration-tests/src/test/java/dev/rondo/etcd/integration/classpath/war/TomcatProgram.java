@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.classpath;
+package dev.rondo.etcd.integration.classpath.war;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -23,8 +23,8 @@ import org.apache.catalina.startup.Tomcat;
  * Neither the thread that deploys nor the threads that serve requests are ever replaced.
  */
 public final class TomcatProgram {
-  static final String RESPONSE = "response: ";
-  static final String REACHABLE = "reachable class loaders, apart from the latest: ";
+  public static final String RESPONSE = "response: ";
+  public static final String REACHABLE = "reachable class loaders, apart from the latest: ";
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.classpath;
+package dev.rondo.etcd.integration.classpath.war;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
@@ -19,7 +19,7 @@ import java.util.Objects;
 
 /**
  * A web application without a framework. It builds, calls and closes the client directly on
- * Tomcat's threads. {@link WarTest} configures it with the system properties {@code shop.*}.
+ * Tomcat's threads. {@code WarTest} configures it with the system properties {@code shop.*}.
  */
 @WebListener
 public final class PlainWebApplication implements ServletContextListener {
