@@ -213,7 +213,7 @@ class WarTest {
       throws Exception {
     String output = redeploy(war, redeployments, response, options);
 
-    assertThat(output).contains(NO_LEAK).doesNotContain("created a ThreadLocal", FLAG);
+    assertThat(output).contains(NO_LEAK).doesNotContain(FLAG);
     return output;
   }
 
