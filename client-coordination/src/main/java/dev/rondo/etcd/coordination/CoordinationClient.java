@@ -304,6 +304,15 @@ public final class CoordinationClient {
     return new Counter(recipes, name);
   }
 
+  /**
+   * Returns whether any lock, read lock or semaphore permit is currently held through this client's
+   * connection, in any namespace. Leaderships do not count. This method sends no request. At
+   * shutdown, it tells you whether closing the connection would abandon a lock.
+   */
+  public boolean holdsLocks() {
+    return recipes.heldLocks().isAnyHeldExcept(Election.OPERATION);
+  }
+
   @Override
   public String toString() {
     return "CoordinationClient[ttl=" + DurationText.of(ttl()) + "]";

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Election {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
-  private static final String OPERATION = "election";
+  static final String OPERATION = "election";
 
   static final String CAMPAIGN_FAILED =
       "an attempt to become the leader has failed; this process campaigns again. No action is"

@@ -42,6 +42,19 @@ class HeldAtCloseTest extends TwoProcesses {
   }
 
   @Test
+  void holdsLocksCountsTheLocksOfTheWholeConnectionButNoLeaderships() {
+    first.election("d").campaign("me", FOREVER);
+    second.lock("other").acquire(FOREVER);
+    assertThat(first.holdsLocks()).isFalse();
+
+    HeldLock held = first.namespace("shop/").readLock("b").acquire(FOREVER);
+    assertThat(first.holdsLocks()).isTrue();
+
+    held.close();
+    assertThat(first.holdsLocks()).isFalse();
+  }
+
+  @Test
   void theWarningIsOneShortLineForManyLocksWithLongNames() {
     for (int i = 0; i < 25; i++) {
       first.lock(i + "\n" + "x".repeat(2000)).acquire(FOREVER);

@@ -43,6 +43,11 @@ public final class HeldLocks implements AutoCloseable {
     return held().filter(lock -> lock.keys().equals(keys)).map(Entry::kind).findAny();
   }
 
+  /** Returns whether a lock of any kind except {@code ignored} is held. */
+  public boolean isAnyHeldExcept(String ignored) {
+    return held().anyMatch(lock -> !lock.kind().equals(ignored));
+  }
+
   private Stream<Entry> held() {
     return locks.values().stream().filter(lock -> lock.isHeld().getAsBoolean());
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** A companion for a test class, which is empty before each test, and the client of an operator. */
-final class SharedStore implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
+public final class SharedStore implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
   private CompanionCluster cluster;
   private Etcd operator;
 
@@ -38,15 +38,15 @@ final class SharedStore implements BeforeAllCallback, BeforeEachCallback, AfterA
     cluster.close();
   }
 
-  CompanionCluster cluster() {
+  public CompanionCluster cluster() {
     return cluster;
   }
 
-  List<String> endpoints() {
+  public List<String> endpoints() {
     return cluster.endpoints();
   }
 
-  KvClient kv() {
+  public KvClient kv() {
     return operator.kv();
   }
 
@@ -63,7 +63,7 @@ final class SharedStore implements BeforeAllCallback, BeforeEachCallback, AfterA
                 Op.put("config/shop/limits.max", "" + both)));
   }
 
-  TcpProxy newProxy() {
+  public TcpProxy newProxy() {
     URI member = URI.create(endpoints().get(0));
     return TcpProxy.to(member.getHost(), member.getPort());
   }

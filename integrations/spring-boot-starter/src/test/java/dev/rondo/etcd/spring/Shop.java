@@ -20,11 +20,11 @@ import org.springframework.context.annotation.Bean;
  * A running application with the starter's client and live records, and nothing else unless a test
  * adds it.
  */
-record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<ShopLimits> live)
+public record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<ShopLimits> live)
     implements AutoCloseable {
-  static final String IMPORT = "spring.config.import=etcd:";
+  public static final String IMPORT = "spring.config.import=etcd:";
 
-  static SpringApplicationBuilder on(List<String> endpoints, String... properties) {
+  public static SpringApplicationBuilder on(List<String> endpoints, String... properties) {
     return new SpringApplicationBuilder(Beans.class)
         .registerShutdownHook(false)
         .properties("rondo.etcd.endpoints=" + String.join(",", endpoints))
@@ -35,12 +35,12 @@ record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<ShopLimits> 
     return on(endpoints, IMPORT).properties(properties);
   }
 
-  static Shop start(SpringApplicationBuilder application) {
+  public static Shop start(SpringApplicationBuilder application) {
     return application.run().getBean(Shop.class);
   }
 
   /** Returns the stack trace of a start that must fail, with all causes. */
-  static String failureOf(SpringApplicationBuilder application) {
+  public static String failureOf(SpringApplicationBuilder application) {
     Throwable failure = catchThrowable(() -> application.run().close());
     assertThat(failure).as("the failure of the start").isNotNull();
     return Throwables.getStackTrace(failure);
@@ -50,7 +50,7 @@ record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<ShopLimits> 
     return live.get();
   }
 
-  String property(String name) {
+  public String property(String name) {
     return context.getEnvironment().getProperty(name);
   }
 

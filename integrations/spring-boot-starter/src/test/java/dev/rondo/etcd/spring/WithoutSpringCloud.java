@@ -9,14 +9,14 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.core.io.DefaultResourceLoader;
 
 /** A class loader that hides the classes and the resources of Spring Cloud. */
-final class WithoutSpringCloud extends FilteredClassLoader {
+public final class WithoutSpringCloud extends FilteredClassLoader {
   private static final ClassLoader SHARED = new WithoutSpringCloud(); // Spring caches by loader
 
   private WithoutSpringCloud() {
     super("org.springframework.cloud");
   }
 
-  static SpringApplicationBuilder hideFrom(SpringApplicationBuilder application) {
+  public static SpringApplicationBuilder hideFrom(SpringApplicationBuilder application) {
     return application.resourceLoader(new DefaultResourceLoader(SHARED));
   }
 

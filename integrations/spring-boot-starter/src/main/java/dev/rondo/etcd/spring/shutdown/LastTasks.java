@@ -92,6 +92,6 @@ final class LastTasks implements ApplicationListener<ContextClosedEvent> {
 
   private boolean mayWait(List<Etcd> clients) {
     return Duration.ofNanos(System.nanoTime() - closedAt).compareTo(timeout) < 0
-        && clients.stream().anyMatch(client -> !client.leases().keptLeases().isEmpty());
+        && clients.stream().anyMatch(client -> client.coordination().holdsLocks());
   }
 }

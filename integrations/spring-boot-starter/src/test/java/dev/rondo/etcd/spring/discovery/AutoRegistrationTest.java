@@ -1,4 +1,4 @@
-package dev.rondo.etcd.spring;
+package dev.rondo.etcd.spring.discovery;
 
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +10,8 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.naming.EtcdNaming;
 import dev.rondo.etcd.naming.ServiceAddress;
-import dev.rondo.etcd.spring.discovery.EtcdDiscoveryAutoConfiguration;
+import dev.rondo.etcd.spring.SharedStore;
+import dev.rondo.etcd.spring.Shop;
 import dev.rondo.etcd.testing.Slow;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;

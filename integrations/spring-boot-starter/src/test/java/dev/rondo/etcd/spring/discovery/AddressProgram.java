@@ -1,4 +1,4 @@
-package dev.rondo.etcd.spring;
+package dev.rondo.etcd.spring.discovery;
 
 import static org.awaitility.Awaitility.await;
 
@@ -6,7 +6,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.Timings;
-import dev.rondo.etcd.spring.discovery.EtcdDiscoveryAutoConfiguration;
+import dev.rondo.etcd.spring.Shop;
 import dev.rondo.etcd.testing.TcpProxy;
 import java.net.URI;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.spring;
+package dev.rondo.etcd.spring.discovery;
 
 import static dev.rondo.etcd.testing.program.OutsideProgram.IP;
 import static org.assertj.core.api.Assertions.assertThat;

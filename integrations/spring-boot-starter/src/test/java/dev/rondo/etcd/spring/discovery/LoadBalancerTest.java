@@ -1,4 +1,4 @@
-package dev.rondo.etcd.spring;
+package dev.rondo.etcd.spring.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.naming.ServiceAddress;
+import dev.rondo.etcd.spring.SharedStore;
+import dev.rondo.etcd.spring.Shop;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import java.net.URI;
