@@ -82,7 +82,7 @@ private fun cancelWhileHolding(etcd: Etcd, index: Int) = runBlocking {
 private fun isClosed(etcd: Etcd, handle: AutoCloseable): Boolean {
     fun hasNoKeys(prefix: String) = etcd.kv().get(KeyRange.prefix(prefix)).kvs().isEmpty()
     return when (handle) {
-        is HeldLock -> hasNoKeys("stock") && hasNoKeys("billing")
+        is HeldLock -> hasNoKeys("locks/stock") && hasNoKeys("locks/billing")
         is Session -> etcd.leases().timeToLive(handle.lease()).isEmpty
         is LeaseHandle -> etcd.leases().timeToLive(handle.id()).isEmpty
         is Watch -> handle.state() == WatchState.CLOSED

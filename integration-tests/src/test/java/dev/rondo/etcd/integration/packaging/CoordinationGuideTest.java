@@ -110,7 +110,7 @@ class CoordinationGuideTest {
 
     assertThat(result.code()).as(result.output()).isZero();
     assertThat(etcd.kv().get("schedule")).isPresent();
-    assertThat(etcd.kv().get(KeyRange.prefix("scheduler/")).kvs()).isEmpty();
+    assertThat(etcd.kv().get(KeyRange.prefix("locks/scheduler/")).kvs()).isEmpty();
   }
 
   /** Becomes the leader, and then exits. Its arguments are the endpoints. */
@@ -122,7 +122,7 @@ class CoordinationGuideTest {
 
       Campaign campaign =
           etcd.coordination()
-              .election("scheduler")
+              .election("locks/scheduler")
               .startCampaign(
                   "10.0.0.7:8080", leadership -> runSchedulerUntilInterrupted(leadership.kv()));
       Runtime.getRuntime()
