@@ -141,8 +141,8 @@ public final class WorkQueue {
     if (attempts >= MAX_ATTEMPTS) {
       return setAside(job, claimed);
     }
-    // The counter does not get the job's lease: etcd would then require this worker and the job's
-    // producer to have write permission for each other's keys on that lease.
+    // Do not attach the counter to the job's lease. If they shared a lease, this worker and the
+    // job's producer would each need write permission for all keys on that lease.
     Op count = Op.put(counter(job), attempts + 1, Codec.int64());
     Op moveToEnd = Op.put(job.key(), Bytes.EMPTY, put -> put.ignoreValue().ignoreLease());
     TxnResult begun = claimed.txn(ifUnchanged(job).then(count, moveToEnd, Op.get(job.key())));
