@@ -428,6 +428,16 @@ public final class CompanionClusterBuilder {
   }
 
   /** Returns a description of the main settings, which never includes passwords. */
+  /** Returns whether two clusters from this builder could not run at the same time. */
+  boolean hasFixedPortOrDirectory() {
+    return dataDir != null
+        || (console != null && console.port() != 0)
+        || (front != null && front.port() != 0)
+        || memberOptions.values().stream()
+            .flatMap(options -> options.listenUrls(tls != null).stream())
+            .anyMatch(url -> url.port() != 0);
+  }
+
   @Override
   public String toString() {
     return "CompanionClusterBuilder[members=%s, timings=%s, tls=%s, dataDir=%s]"

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * A JUnit Jupiter extension that starts a {@link CompanionCluster} before your tests and closes it
@@ -39,9 +37,9 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * }</pre>
  *
  * <p>If the field is static, or the class has {@code @TestInstance(PER_CLASS)}, all tests of the
- * class and its nested classes share one cluster; otherwise each test gets a new cluster. Spring
- * test classes that inherit a static field all share one cluster, because Spring reuses their
- * application context, unless they have {@code @DirtiesContext}.
+ * class and its nested classes share one cluster; otherwise each test gets a new cluster. If Spring
+ * reuses an application context that has received the cluster's endpoints, the test classes that
+ * share the context also share the cluster.
  *
  * <p>A shared cluster keeps its data from one test to the next, but not its faults: the extension
  * calls {@link CompanionCluster#repair} before each test, unless another test is running in
@@ -57,7 +55,9 @@ public final class CompanionExtension
 
   private final CompanionClusterBuilder builder;
   private final Map<String, PageRecording> recordings = new HashMap<>(); // by test; guarded by this
+  private final SpringContexts contexts = new SpringContexts();
   private volatile @Nullable CompanionCluster cluster;
+  private volatile boolean isUsedBySpring; // an application context has received the cluster
   private int classes; // test classes that share the cluster, nested ones included; guarded by this
 
   private CompanionExtension(CompanionClusterBuilder builder) {
@@ -93,6 +93,9 @@ public final class CompanionExtension
           "the cluster is not running; register the CompanionExtension with @RegisterExtension,"
               + " and use it only while a test is running");
     }
+    if (!isUsedBySpring && SpringContexts.isLoading()) {
+      isUsedBySpring = true;
+    }
     return running;
   }
 
@@ -104,30 +107,10 @@ public final class CompanionExtension
   @Override
   public synchronized void beforeAll(ExtensionContext context) {
     if (classes++ == 0) {
-      cluster = builder.start();
+      Optional<CompanionCluster> kept = contexts.takeFor(context.getRequiredTestClass());
+      isUsedBySpring = kept.isPresent();
+      cluster = kept.orElseGet(builder::start);
     }
-    if (isInheritedBySpringTest(context.getRequiredTestClass())) {
-      classes++;
-      var endOfRun = new EndOfRun();
-      context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(endOfRun, endOfRun);
-    }
-  }
-
-  /**
-   * Returns whether Spring may pass this class's application context, with a client of this
-   * cluster, on to another subclass of the class that declares the extension.
-   */
-  private boolean isInheritedBySpringTest(Class<?> test) {
-    return AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class).stream()
-            .flatMap(extensions -> Stream.of(extensions.value()))
-            .anyMatch(extension -> extension.getSimpleName().equals("SpringExtension"))
-        && Stream.of(test.getAnnotations())
-            .noneMatch(each -> each.annotationType().getSimpleName().equals("DirtiesContext"))
-        && Stream.concat(Stream.ofNullable(test.getSuperclass()), Stream.of(test.getInterfaces()))
-            .anyMatch(
-                base ->
-                    AnnotationSupport.findAnnotatedFieldValues(base, RegisterExtension.class)
-                        .contains(this));
   }
 
   @Override
@@ -164,13 +147,27 @@ public final class CompanionExtension
 
   @Override
   public synchronized void afterAll(ExtensionContext context) {
-    release();
+    if (--classes == 0) {
+      if (keepForSpring(context)) {
+        cluster = null;
+      } else {
+        close();
+      }
+    }
   }
 
-  private synchronized void release() {
-    if (--classes == 0) {
-      close();
+  /** A cluster with a fixed port or directory cannot be kept, because the next one needs them. */
+  private boolean keepForSpring(ExtensionContext context) {
+    var running = cluster;
+    if (running == null
+        || !isUsedBySpring
+        || builder.hasFixedPortOrDirectory()
+        || !contexts.keep(context.getRequiredTestClass(), running)) {
+      return false;
     }
+    var endOfRun = new EndOfRun();
+    context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(endOfRun, endOfRun);
+    return true;
   }
 
   private void close() {
@@ -224,12 +221,12 @@ public final class CompanionExtension
     return "CompanionExtension[" + Objects.requireNonNullElse(cluster, builder) + "]";
   }
 
-  /** Keeps the cluster for one test class until JUnit has run all classes. */
+  /** Closes the clusters that were kept for Spring when JUnit has run all classes. */
   @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
   private final class EndOfRun implements AutoCloseable, ExtensionContext.Store.CloseableResource {
     @Override
     public void close() {
-      release();
+      contexts.close();
     }
   }
 }

@@ -54,6 +54,20 @@ class InheritedExtensionTest {
     assertThat(CLUSTERS).hasSize(2);
   }
 
+  @Test
+  void aClassThatDoesNotShareTheContextGetsANewCluster() {
+    run(Cached.class, Plain.class);
+
+    assertThat(CLUSTERS).hasSize(2);
+  }
+
+  @Test
+  void classesWhoseContextDoesNotUseTheClusterGetANewClusterEach() {
+    run(Unrelated.class, AlsoUnrelated.class);
+
+    assertThat(CLUSTERS).hasSize(2);
+  }
+
   private static void run(Class<?> first, Class<?> second) {
     var results =
         EngineTestKit.engine("junit-jupiter")
@@ -97,6 +111,11 @@ class InheritedExtensionTest {
   static class Dirty extends SpringBase {}
 
   static class AlsoDirty extends Dirty {}
+
+  @SpringBootTest(classes = Application.class, properties = "rondo.etcd.enabled=false")
+  static class Unrelated extends Base {}
+
+  static class AlsoUnrelated extends Unrelated {}
 
   static class Plain extends Base {}
 
