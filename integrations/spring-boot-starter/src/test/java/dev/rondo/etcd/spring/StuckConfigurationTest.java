@@ -14,17 +14,21 @@ import io.micrometer.core.instrument.config.NamingConvention;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -34,9 +38,13 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.convert.converter.Converter;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -157,6 +165,42 @@ class StuckConfigurationTest {
       gate.open();
       awaitCurrent(shop);
       await().until(() -> export.max() == 5);
+    }
+  }
+
+  @Test
+  void aChangeWaitsForARefreshThatWouldOverwriteIt(CapturedOutput log) {
+    try (Shop shop = Shop.start(shop().sources(CloudRefreshTest.Cloud.class));
+        gate) {
+      SlowConfigServer.GATE.set(gate);
+      var operator = new Thread(shop.context().getBean(ContextRefresher.class)::refresh);
+      operator.start();
+      gate.awaitCaller();
+
+      store.put("shop/limits.max", 5);
+
+      awaitReport(shop, log, "Spring Cloud's reload of the environment", "SlowConfigServer");
+      assertThat(shop.property("limits.max")).isNull();
+      gate.open();
+      shop.awaitMax(5);
+      await().until(() -> !operator.isAlive());
+      assertThat(shop.property("limits.max")).isEqualTo("5");
+    }
+  }
+
+  @Test
+  void aSlowListenersExceptionDoesNotRevealAValueThatHasSinceChanged(CapturedOutput log) {
+    try (Shop shop = Shop.start(shop().sources(CloudRefreshTest.Cloud.class, Database.class));
+        gate) {
+      store.put("shop/db-url", "postgres://app:secret@wrong");
+      gate.awaitCaller();
+      store.kv().delete("config/shop/db-url");
+      await().until(() -> shop.property("db-url") == null);
+
+      gate.open();
+
+      await().untilAsserted(() -> assertThat(log).contains("could not refresh all beans"));
+      assertThat(log).doesNotContain("secret");
     }
   }
 
@@ -326,6 +370,34 @@ class StuckConfigurationTest {
     @RefreshScope
     Export export() {
       return new Export();
+    }
+  }
+
+  /**
+   * Blocks a refresh after that refresh has read the imported sources. See {@code
+   * spring.factories}.
+   */
+  static class SlowConfigServer implements EnvironmentPostProcessor {
+    static final AtomicReference<Gate> GATE = new AtomicReference<>();
+
+    @Override
+    public void postProcessEnvironment(
+        ConfigurableEnvironment environment, SpringApplication application) {
+      Optional.ofNullable(GATE.getAndSet(null)).ifPresent(Gate::blockForTheTest);
+    }
+  }
+
+  static class Database {
+    @Autowired Gate gate;
+    @Autowired Environment environment;
+
+    @EventListener(EnvironmentChangeEvent.class)
+    void reconnect() {
+      String url = environment.getProperty("db-url");
+      if (url != null) {
+        gate.blockForTheTest();
+        throw new IllegalStateException("cannot connect to " + url);
+      }
     }
   }
 

@@ -70,9 +70,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
       return;
     }
     if (event instanceof ContextRefreshedEvent && isStarted.compareAndSet(false, true)) {
-      if (!folders.isWatching()) {
-        imported.beforeCloudRefresh(this::readForRefresh);
-      }
+      imported.beforeCloudRefresh(this::beforeReload);
       refresh.afterOtherChanges(this::applyAgain);
       imported.reportStallsOf(threads.stalls());
       threads.start("rondo-config", this::follow);
@@ -99,6 +97,13 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
       } catch (RuntimeException | Error e) { // for example, because the context is closing
         refuse(e);
       }
+    }
+  }
+
+  private void beforeReload() {
+    refresh.beginReload();
+    if (!folders.isWatching()) {
+      readForRefresh();
     }
   }
 

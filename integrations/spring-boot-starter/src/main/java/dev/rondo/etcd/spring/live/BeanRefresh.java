@@ -42,6 +42,12 @@ public interface BeanRefresh {
   default void afterOtherChanges(Runnable action) {}
 
   /**
+   * Reports that the calling thread's refresh is about to read the imported sources. Until that
+   * refresh has written the sources back, {@link #exclusively} makes other threads wait.
+   */
+  default void beginReload() {}
+
+  /**
    * Runs {@code change} under a lock that keeps other threads from changing the environment. The
    * lock is reentrant.
    */

@@ -4,6 +4,7 @@ import dev.rondo.etcd.spring.threads.ConfigThreads;
 import dev.rondo.etcd.spring.threads.IsolatedTask;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,7 @@ final class CloudRefresh implements BeanRefresh {
     if (lock.isInRefresh()) { // another thread would have to wait for this one
       refreshPending();
     } else {
-      task.run();
+      task.run(IsolatedTask.MAX_WAIT);
     }
   }
 
@@ -119,10 +120,11 @@ final class CloudRefresh implements BeanRefresh {
   }
 
   private void notifyListeners(Set<String> properties, Runnable step) {
+    Optional<List<String>> valuesBefore = valuesOf(properties);
     try {
       step.run();
     } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
-      if (mayQuoteValue(e, properties)) {
+      if (mayQuoteValue(e, valuesBefore, valuesOf(properties))) {
         warnWithoutValues(e);
       } else {
         LOG.warn(
@@ -134,16 +136,32 @@ final class CloudRefresh implements BeanRefresh {
     }
   }
 
-  private boolean mayQuoteValue(Throwable failure, Set<String> properties) {
+  /**
+   * A slow listener may also have read the values of later revisions. Those values are not known
+   * here, so any later change counts as a possible quote.
+   */
+  private boolean mayQuoteValue(
+      Throwable failure, Optional<List<String>> before, Optional<List<String>> after) {
     try {
-      List<String> values =
+      return !pending.isEmpty()
+          || before.isEmpty()
+          || !before.equals(after)
+          || BindFailures.mayQuoteValue(failure, before.get());
+    } catch (RuntimeException e) { // from the exception's own methods
+      return true;
+    }
+  }
+
+  /** Returns the values that could be secrets, or empty if a value is unreadable. */
+  private Optional<List<String>> valuesOf(Set<String> properties) {
+    try {
+      return Optional.of(
           properties.stream()
               .map(name -> context.getEnvironment().resolvePlaceholders("${" + name + ":}"))
               .filter(value -> value.length() >= SHORTEST_SECRET)
-              .toList();
-      return BindFailures.mayQuoteValue(failure, values);
-    } catch (RuntimeException e) { // a value is unreadable, so assume that it is quoted
-      return true;
+              .toList());
+    } catch (RuntimeException e) {
+      return Optional.empty();
     }
   }
 
@@ -158,7 +176,18 @@ final class CloudRefresh implements BeanRefresh {
 
   @Override
   public void afterOtherChanges(Runnable action) {
-    context.addApplicationListener(new OtherChanges(context, action));
+    context.addApplicationListener(
+        new OtherChanges(
+            context,
+            () -> {
+              lock.endReload();
+              action.run();
+            }));
+  }
+
+  @Override
+  public void beginReload() {
+    lock.beginReload();
   }
 
   private record OtherChanges(ApplicationContext context, Runnable action)

@@ -51,8 +51,9 @@ final class LiveRecord<T extends Record> implements Live<T> {
     current = type.cast(next);
   }
 
-  void notifyListeners() {
-    listeners.forEach(registration -> registration.task.run());
+  /** Returns a task for each listener, which calls that listener with the latest record. */
+  List<IsolatedTask> listenerCalls() {
+    return listeners.stream().map(registration -> registration.task).toList();
   }
 
   @Override

@@ -4,6 +4,8 @@ import dev.rondo.etcd.spring.Live;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.threads.ConfigThreads;
 import dev.rondo.etcd.spring.threads.IsolatedTask;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,12 +19,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * Thread-safe.
  */
 public final class LiveRecords {
+  private static final Duration MIN_WAIT = Duration.ofMillis(50);
+
   private final ConfigurableEnvironment environment;
   private final PropertiesBinder binder;
   private final Map<Class<?>, LiveRecord<?>> records = new LinkedHashMap<>(); // guarded by this
   private final ConfigThreads threads = new ConfigThreads();
-  private final IsolatedTask notification =
-      new IsolatedTask(threads, "rondo-config-listeners", this::callListeners);
+  private final Object notifying = new Object(); // held while listeners are being called
 
   /** The records whose listeners have not been called since the record changed. */
   private final Set<LiveRecord<?>> unannounced = new LinkedHashSet<>(); // guarded by itself
@@ -82,15 +85,27 @@ public final class LiveRecords {
         return;
       }
     }
-    notification.run();
+    synchronized (notifying) {
+      threads.stalls().watch("the notification of all listeners", this::callListeners);
+    }
   }
 
+  /**
+   * Halves the wait after each listener that takes too long. Many listeners may block for the same
+   * reason, and together they must not hold up the next change for minutes.
+   */
   private void callListeners() {
-    List<LiveRecord<?>> changed;
+    List<IsolatedTask> calls = new ArrayList<>();
     synchronized (unannounced) {
-      changed = List.copyOf(unannounced);
+      unannounced.forEach(record -> calls.addAll(record.listenerCalls()));
       unannounced.clear();
     }
-    changed.forEach(LiveRecord::notifyListeners);
+    Duration wait = IsolatedTask.MAX_WAIT;
+    for (IsolatedTask call : calls) {
+      boolean hasTimedOut = call.run(wait);
+      if (hasTimedOut && wait.compareTo(MIN_WAIT) > 0) {
+        wait = wait.dividedBy(2);
+      }
+    }
   }
 }

@@ -2,11 +2,14 @@ package dev.rondo.etcd.spring.live;
 
 import dev.rondo.etcd.spring.threads.ConfigThreads;
 import dev.rondo.etcd.spring.threads.IsolatedTask;
+import dev.rondo.etcd.spring.threads.StallMonitor;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs changes of the environment one at a time, and not during a Spring Cloud refresh, which could
@@ -15,17 +18,23 @@ import java.util.function.Supplier;
  * <p>A refresh holds the monitor of the {@code ContextRefresher} from start to end, and may wait
  * indefinitely for a bean. Java cannot time out while it waits for a monitor, so another thread
  * waits for the monitor and then runs the change. If that thread is still waiting after two
- * seconds, the caller runs the change without the monitor. Should the refresh then restore an older
- * revision, the event that the refresh publishes next makes the starter install the newer revision
- * again.
+ * seconds, the caller runs the change without the monitor. That is safe except while the refresh is
+ * <em>reloading</em>: after it has read the imported sources, and before it has written them back
+ * to the environment.
  */
 final class RefreshLock {
   private final Supplier<Object> refresher;
+  private final StallMonitor stalls;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final IsolatedTask betweenRefreshes;
+  private volatile @Nullable Reload reload; // written only by the holder of the refresher's monitor
+  private volatile boolean isHeldByStarter;
+
+  private record Reload(Thread thread, CompletableFuture<Void> ended) {}
 
   RefreshLock(Supplier<Object> refresher, ConfigThreads threads) {
     this.refresher = refresher;
+    this.stalls = threads.stalls();
     this.betweenRefreshes =
         new IsolatedTask(threads, "rondo-config-change", () -> withMonitor(this::runWaiting));
   }
@@ -39,12 +48,43 @@ final class RefreshLock {
       return;
     }
     CompletableFuture<Void> done = CompletableFuture.runAsync(change, waiting::add);
-    betweenRefreshes.run();
-    runWaiting();
+    betweenRefreshes.run(isHeldByStarter ? Duration.ZERO : IsolatedTask.MAX_WAIT);
+    while (!done.isDone()) {
+      Reload obstacle = runWaitingUnlessReloading();
+      if (obstacle != null) {
+        stalls.watch(
+            "Spring Cloud's reload of the environment", obstacle.thread(), obstacle.ended()::join);
+      }
+    }
     try {
       done.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Returns the reload that keeps the changes from running, or null if they have run. */
+  private synchronized @Nullable Reload runWaitingUnlessReloading() {
+    Reload current = reload;
+    if (current == null) {
+      runWaiting();
+    }
+    return current;
+  }
+
+  /** Records that the calling thread's refresh is about to read the imported sources. */
+  synchronized void beginReload() {
+    if (isInRefresh() && reload == null) {
+      reload = new Reload(Thread.currentThread(), new CompletableFuture<>());
+    }
+  }
+
+  /** Records that the calling thread's refresh is no longer going to write to the environment. */
+  void endReload() {
+    Reload current = reload;
+    if (current != null && isInRefresh()) {
+      reload = null;
+      current.ended().complete(null);
     }
   }
 
@@ -61,8 +101,18 @@ final class RefreshLock {
 
   /** Runs {@code action} as a refresh, after any other refresh has finished. */
   void withMonitor(Runnable action) {
-    synchronized (refresher.get()) {
+    if (isInRefresh()) {
       action.run();
+      return;
+    }
+    synchronized (refresher.get()) {
+      endReload(); // a refresh that has failed has not reported the end of its reload
+      isHeldByStarter = true;
+      try {
+        action.run();
+      } finally {
+        isHeldByStarter = false;
+      }
     }
   }
 }

@@ -13,7 +13,9 @@ import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 
 /**
  * Closes the application's {@link Etcd} beans after all other beans have been destroyed.
@@ -24,7 +26,9 @@ import org.springframework.context.ConfigurableApplicationContext;
  * task's lock would expire while the task is still running.
  *
  * <p>This class therefore takes over the call of {@code close()} from Spring, and makes that call
- * from a destruction callback that it registers before ordinary beans are created.
+ * from a destruction callback that it registers before ordinary beans are created. {@link
+ * DestructionOrder} handles the beans that are created even earlier, and the beans that a client
+ * needs.
  */
 public final class ClientCloser implements BeanFactoryPostProcessor {
   private static final String CALLBACK = "etcdClientShutdown";
@@ -44,14 +48,16 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     beans.addBeanPostProcessor(new TakeOver());
-    context.addApplicationListener(lastTasks);
     ((DefaultSingletonBeanRegistry) beans).registerDisposableBean(CALLBACK, this::closeAll);
-    // Some beans exist already, such as Spring Cloud's refresh scope, which destroys the beans in
-    // that scope. Declaring them as dependents makes Spring destroy them before the callback runs.
-    String[] existing = beans.getSingletonNames();
-    for (int i = existing.length - 1; i >= 0; i--) {
-      if (beans.containsBeanDefinition(existing[i])) {
-        beans.registerDependentBean(CALLBACK, existing[i]);
+    context.addApplicationListener(new Closing());
+  }
+
+  private final class Closing implements ApplicationListener<ContextClosedEvent> {
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+      if (context.equals(event.getApplicationContext())) {
+        lastTasks.begin();
+        new DestructionOrder(context.getBeanFactory()).arrangeAround(CALLBACK, managed);
       }
     }
   }

@@ -7,13 +7,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ContextClosedEvent;
 
 /**
  * Waits at shutdown for the tasks of plain {@link ExecutorService} beans. Spring only calls {@code
@@ -22,7 +21,7 @@ import org.springframework.context.event.ContextClosedEvent;
  * <p>To avoid delaying applications whose tasks never end, the wait lasts only while a lock is
  * held, and ends when Spring's shutdown timeout has passed since the context began to close.
  */
-final class LastTasks implements ApplicationListener<ContextClosedEvent> {
+final class LastTasks {
   private static final Logger LOG = LoggerFactory.getLogger(LastTasks.class);
   private static final String TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30); // as in Spring Boot
@@ -37,11 +36,8 @@ final class LastTasks implements ApplicationListener<ContextClosedEvent> {
     this.context = context;
   }
 
-  @Override
-  public void onApplicationEvent(ContextClosedEvent event) {
-    if (!context.equals(event.getApplicationContext())) {
-      return;
-    }
+  /** Call this method when the context begins to close. */
+  void begin() {
     closedAt = System.nanoTime();
     timeout = readTimeout();
     SingletonBeanRegistry beans = context.getBeanFactory();
@@ -67,7 +63,7 @@ final class LastTasks implements ApplicationListener<ContextClosedEvent> {
     try {
       for (var bean : executors.entrySet()) {
         ExecutorService executor = bean.getValue();
-        if (isDraining(executor) && mayWait(clients)) {
+        if (isDraining(executor) && mayWait(clients) && !isShutdownFromTask()) {
           LOG.info(
               "Waiting for the tasks of the executor '{}', which may hold etcd locks",
               bean.getKey());
@@ -80,6 +76,27 @@ final class LastTasks implements ApplicationListener<ContextClosedEvent> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Returns whether a task in a thread pool has closed the context or called {@code System.exit}.
+   * That task cannot end before the shutdown does, and its pool is not known.
+   */
+  private static boolean isShutdownFromTask() {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(
+            thread ->
+                thread.getKey().equals(Thread.currentThread())
+                    || hasFrame(thread.getValue(), "java.lang.Runtime.exit"))
+        .anyMatch(
+            thread ->
+                hasFrame(thread.getValue(), "java.util.concurrent.ThreadPoolExecutor.runWorker")
+                    || hasFrame(thread.getValue(), "java.util.concurrent.ForkJoinPool.runWorker"));
+  }
+
+  private static boolean hasFrame(StackTraceElement[] stack, String method) {
+    return Stream.of(stack)
+        .anyMatch(frame -> method.equals(frame.getClassName() + "." + frame.getMethodName()));
   }
 
   private static boolean isDraining(ExecutorService executor) {

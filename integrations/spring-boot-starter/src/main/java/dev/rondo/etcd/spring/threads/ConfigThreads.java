@@ -2,6 +2,10 @@ package dev.rondo.etcd.spring.threads;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,10 +13,21 @@ import org.jspecify.annotations.Nullable;
  * threads when the application shuts down. Thread-safe.
  */
 public final class ConfigThreads {
+  private static final String IDLE = "rondo-config-idle";
+
   private final ThreadGroup group = groupWithNormalPriority();
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private final StallMonitor stalls = new StallMonitor(task -> create("rondo-config-timer", task));
+  private final ExecutorService pool =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          task -> create(IDLE, task),
+          new ThreadPoolExecutor.DiscardPolicy());
   private volatile boolean isStopped; // needed because application code may swallow the interrupt
 
   private static ThreadGroup groupWithNormalPriority() {
@@ -23,11 +38,9 @@ public final class ConfigThreads {
     return group;
   }
 
-  /** Starts a thread that runs {@code task}, unless {@link #stop} has been called by then. */
-  public Thread start(String name, Runnable task) {
-    Thread thread = create(name, () -> runUnlessStopped(task));
-    thread.start();
-    return thread;
+  /** Runs {@code task} on a thread of its own, unless {@link #stop} has been called by then. */
+  public void start(String name, Runnable task) {
+    pool.execute(() -> runUnlessStopped(name, task));
   }
 
   /**
@@ -43,14 +56,17 @@ public final class ConfigThreads {
     return thread;
   }
 
-  private void runUnlessStopped(Runnable task) {
-    running.add(Thread.currentThread());
+  private void runUnlessStopped(String name, Runnable task) {
+    Thread thread = Thread.currentThread();
+    thread.setName(name);
+    running.add(thread);
     try {
       if (!isStopped) {
         task.run();
       }
     } finally {
-      running.remove(Thread.currentThread());
+      running.remove(thread);
+      thread.setName(IDLE);
     }
   }
 
@@ -69,6 +85,7 @@ public final class ConfigThreads {
   public void stop() {
     isStopped = true;
     stalls.stop();
+    pool.shutdown();
     for (Thread thread : running) {
       if (!thread.equals(Thread.currentThread())) {
         thread.interrupt();

@@ -1,29 +1,31 @@
 package dev.rondo.etcd.spring.threads;
 
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A repeatable action that may block, and therefore runs on a thread of its own. The caller waits
- * for the action, so actions normally run one after the other, but it waits for only two seconds.
+ * for the action, so actions normally run one after the other, but it waits for a limited time.
  *
  * <p>Requests that arrive while the action is running are merged into one further run. An action
  * that never returns therefore costs one thread, and delays its callers only once. Thread-safe.
  */
 public final class IsolatedTask {
-  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+  /** How long callers normally wait for an action. */
+  public static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   private final ConfigThreads threads;
   private final String threadName;
   private final Runnable action;
 
   // Guarded by this.
-  private @Nullable Worker worker; // null while the action is not running
+  private @Nullable Run current; // null while the action is not running
   private boolean isRequested;
 
-  /** The thread that runs the action, and the time at which callers stop waiting for it. */
-  private record Worker(Thread thread, long deadline) {}
+  /** The work of one thread, and the time at which callers stop waiting for that work. */
+  private record Run(CountDownLatch ended, long deadline) {}
 
   public IsolatedTask(ConfigThreads threads, String threadName, Runnable action) {
     this.threads = threads;
@@ -31,37 +33,52 @@ public final class IsolatedTask {
     this.action = action;
   }
 
-  /** Has the action run once more, and waits until it has finished or has taken too long. */
-  public void run() {
-    Worker current = request();
-    if (!current.thread().equals(Thread.currentThread())) {
-      try {
-        TimeUnit.NANOSECONDS.timedJoin(current.thread(), current.deadline() - System.nanoTime());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+  /**
+   * Has the action run once more, and waits for it. If the action is already running, the time
+   * limit of that earlier request applies.
+   *
+   * @return whether the caller has waited until the time limit without success
+   */
+  public boolean run(Duration maxWait) {
+    Run run = request(maxWait);
+    long left = run.deadline() - System.nanoTime();
+    try {
+      return left > 0 && !threads.isStopped() && !run.ended().await(left, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 
-  private synchronized Worker request() {
+  private synchronized Run request(Duration maxWait) {
     isRequested = true;
-    if (worker == null || !worker.thread().isAlive()) { // an Error may have ended the thread
-      Thread thread = threads.start(threadName, this::work);
-      worker = new Worker(thread, System.nanoTime() + MAX_WAIT.toNanos());
+    if (current == null) {
+      var run = new Run(new CountDownLatch(1), System.nanoTime() + maxWait.toNanos());
+      threads.start(threadName, () -> work(run));
+      current = run;
     }
-    return worker;
+    return current;
   }
 
-  private void work() {
-    while (takeRequest()) {
-      action.run();
+  private void work(Run run) {
+    try {
+      while (takeRequest()) {
+        action.run();
+      }
+    } catch (RuntimeException | Error e) {
+      synchronized (this) {
+        current = null;
+      }
+      throw e;
+    } finally {
+      run.ended().countDown();
     }
   }
 
   private synchronized boolean takeRequest() {
     Thread.interrupted(); // the previous run may have left the flag set
     if (!isRequested || threads.isStopped()) {
-      worker = null;
+      current = null;
       return false;
     }
     isRequested = false;

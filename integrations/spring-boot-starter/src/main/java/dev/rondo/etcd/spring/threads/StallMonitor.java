@@ -55,7 +55,12 @@ public final class StallMonitor {
    * @param name the subject of a sentence about the action, such as "a listener of Live[Limits]"
    */
   public void watch(String name, Runnable action) {
-    var step = new Step(name, Thread.currentThread(), System.nanoTime());
+    watch(name, Thread.currentThread(), action);
+  }
+
+  /** Watches an action that only waits for {@code awaited}, whose stack trace is then logged. */
+  public void watch(String name, Thread awaited, Runnable action) {
+    var step = new Step(name, awaited, System.nanoTime());
     Future<?> warning = timer.schedule(() -> logStack(step), LIMIT.toNanos(), TimeUnit.NANOSECONDS);
     running.add(step);
     try {

@@ -14,6 +14,7 @@ import dev.rondo.etcd.spring.WithoutSpringCloud;
 import dev.rondo.etcd.spring.autoconfigure.EtcdAutoConfiguration;
 import dev.rondo.etcd.spring.discovery.EtcdDiscoveryAutoConfiguration;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.TcpProxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,6 +51,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
@@ -215,6 +217,32 @@ class ShutdownOrderTest {
   }
 
   @Test
+  void aPlainExecutorDoesNotDelayAShutdownThatItsOwnTaskHasStarted() {
+    ConfigurableApplicationContext context = minimal(PlainExecutor.class).run();
+    task.client.complete(context.getBean(Etcd.class));
+    await().until(task.isLocked::isDone);
+
+    var closed = CompletableFuture.runAsync(context::close, context.getBean(ExecutorService.class));
+
+    await().until(closed::isDone);
+  }
+
+  @Test
+  void aTunnelThatTheClientNeedsOutlivesTheClientAndItsTasks() {
+    ConfigurableApplicationContext context = minimal(SpringExecutor.class, Tunnel.class).run();
+    Tunnel tunnel = context.getBean(Tunnel.class);
+
+    assertThatTheTaskSurvivesTheClose(context);
+
+    assertThat(tunnel.wasClientClosedFirst).isTrue();
+  }
+
+  @Test
+  void anExecutorThatTheClientUsesStillFinishesItsTasksFirst() {
+    assertThatTheTaskSurvivesTheClose(minimal(SpringExecutor.class, ClientOnExecutor.class).run());
+  }
+
+  @Test
   void aClientThatIsRemovedFromARunningApplicationIsClosedImmediately() {
     try (var context = (GenericApplicationContext) minimal().run()) {
       context.registerBean("tenant", Etcd.class, new OwnClient()::own);
@@ -365,6 +393,7 @@ class ShutdownOrderTest {
               execute(task::run);
             }
           };
+      executor.setCorePoolSize(2);
       executor.setWaitForTasksToCompleteOnShutdown(true);
       executor.setAwaitTerminationMillis(
           context.getEnvironment().getProperty("await-millis", Long.class, 120_000L));
@@ -375,7 +404,7 @@ class ShutdownOrderTest {
   static class PlainExecutor {
     @Bean
     ExecutorService reports(Task task) {
-      ExecutorService executor = Executors.newFixedThreadPool(1);
+      ExecutorService executor = Executors.newFixedThreadPool(2);
       executor.execute(task::run);
       return executor;
     }
@@ -425,6 +454,32 @@ class ShutdownOrderTest {
     @Bean
     Etcd own() {
       return Etcd.builder().endpoints(store.endpoints()).build();
+    }
+  }
+
+  static class Tunnel {
+    final TcpProxy proxy = store.newProxy();
+    volatile boolean wasClientClosedFirst;
+
+    @Bean
+    DisposableBean tunnelProcess(Task task) {
+      return () -> {
+        wasClientClosedFirst = task.client.join().connection().outageReason().isPresent();
+        proxy.close();
+      };
+    }
+
+    @Bean
+    @DependsOn("tunnelProcess")
+    Etcd throughTunnel() {
+      return Etcd.builder().endpoints(proxy.authority()).build();
+    }
+  }
+
+  static class ClientOnExecutor {
+    @Bean
+    Etcd onExecutor(ThreadPoolTaskExecutor executor) {
+      return Etcd.builder().endpoints(store.endpoints()).executor(executor).build();
     }
   }
 
