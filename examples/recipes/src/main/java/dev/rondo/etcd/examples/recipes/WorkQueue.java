@@ -64,9 +64,10 @@ public final class WorkQueue {
   /** Attempts the job that has waited longest. Returns whether a job has left the queue. */
   public boolean doNextJob() throws InterruptedException {
     try {
-      TxnResult queue = readQueue();
-      List<KeyValue> jobs = queue.get(0).kvs();
-      deleteStaleCounters(queue.get(1).kvs(), jobs);
+      // Counters come first, so that a new counter is never compared with an older list of jobs.
+      List<KeyValue> counters = kv.get(KeyRange.prefix(ATTEMPTS), get -> get.keysOnly()).kvs();
+      List<KeyValue> jobs = oldestFirst();
+      deleteStaleCounters(counters, jobs);
       for (KeyValue job : jobs) {
         try (HeldLock claim = claim(job).orElse(null)) {
           if (claim != null) {
@@ -94,14 +95,10 @@ public final class WorkQueue {
     System.out.println("skipping " + what + ": " + e.getMessage());
   }
 
-  /** Reads the keys of all jobs, oldest first, and the keys of all counters. */
-  private TxnResult readQueue() {
-    return kv.txn(
-        Txn.of(
-            Op.get(
-                KeyRange.prefix(WAITING),
-                get -> get.sort(SortTarget.MOD, SortOrder.ASCEND).keysOnly()),
-            Op.get(KeyRange.prefix(ATTEMPTS), get -> get.keysOnly())));
+  /** Reads the keys of all jobs. */
+  private List<KeyValue> oldestFirst() {
+    KeyRange jobs = KeyRange.prefix(WAITING);
+    return kv.get(jobs, get -> get.sort(SortTarget.MOD, SortOrder.ASCEND).keysOnly()).kvs();
   }
 
   /** Deletes the counters of jobs that have expired, or were deleted or put again. */
