@@ -1,12 +1,9 @@
 package dev.rondo.etcd.jetcd.client;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
-import dev.rondo.etcd.api.internal.LockKeys;
-import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -21,7 +18,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -91,37 +87,15 @@ final class ElectionObserver implements WatchListener {
       if (page.isFirst()) {
         candidates.clear();
       }
-      page.kvs().forEach(this::add);
+      page.kvs().forEach(kv -> candidates.put(kv.key(), kv));
       return page.isLast();
     }
     if (event instanceof WatchEvent.Put put) {
-      add(put.kv());
+      candidates.put(put.key(), put.kv());
     } else if (event instanceof WatchEvent.Delete delete) {
       candidates.remove(delete.key());
     }
     return event instanceof WatchEvent.Change;
-  }
-
-  /**
-   * Adds a key. etcd treats every key under the election's name as a candidate, even an
-   * application's record. There may be very many records, so their values are not kept.
-   */
-  private void add(KeyValue kv) {
-    candidates.put(
-        kv.key(),
-        isLockKey(kv)
-            ? kv
-            : new KeyValue(
-                kv.key(),
-                Bytes.EMPTY,
-                kv.createRevision(),
-                kv.modRevision(),
-                kv.version(),
-                kv.lease()));
-  }
-
-  private static boolean isLockKey(KeyValue kv) {
-    return LockKeys.afterLease(kv.key().utf8(), kv.lease().value()).isPresent();
   }
 
   private void elect(ResponseHeader header) {
@@ -136,24 +110,9 @@ final class ElectionObserver implements WatchListener {
   }
 
   private void deliver(QueueHead elected) {
-    if (ended.isDone()) {
-      return;
-    }
-    if (isLockKey(elected.kv())) {
+    if (!ended.isDone()) {
       onLeader.accept(elected);
-      return;
     }
-    Optional<KeyValue> whole;
-    try {
-      whole = Blocking.await(starter.get(elected.kv().key()));
-    } catch (EtcdException e) {
-      fail(e);
-      return;
-    }
-    // If the key has changed in the meantime, the watch reports that change next.
-    whole
-        .filter(kv -> kv.modRevision().equals(elected.kv().modRevision()) && !ended.isDone())
-        .ifPresent(kv -> onLeader.accept(new QueueHead(elected.header(), kv)));
   }
 
   @Override

@@ -1,10 +1,8 @@
 package dev.rondo.etcd.jetcd.client;
 
-import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
@@ -20,7 +18,6 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -51,11 +48,6 @@ final class WatchStarter {
   /** Returns the executor on which listeners are called. */
   Executor threads() {
     return calls.threads();
-  }
-
-  /** Reads a key, and waits for as long as the cluster is unreachable. */
-  CompletableFuture<Optional<KeyValue>> get(Bytes key) {
-    return kv.get(key);
   }
 
   /**
