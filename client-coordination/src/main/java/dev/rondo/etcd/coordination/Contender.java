@@ -51,7 +51,9 @@ final class Contender<H extends HeldLock> {
 
   static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
 
-  /** The most older keys that one transaction reads by name. etcd allows 128 operations. */
+  /**
+   * The most older keys that one transaction reads by name. etcd normally allows 128 operations.
+   */
   private static final int MAX_KEYS_BY_NAME = 64;
 
   private final Recipes recipes;
@@ -76,6 +78,7 @@ final class Contender<H extends HeldLock> {
   private CompletableFuture<?> joined = call; // completes once the latest put has been handled
   private final Set<Bytes> awaited = new LinkedHashSet<>(); // older keys being waited for
   private List<KeyValue> ahead = List.of(); // the older keys when the first wait began
+  private int maxKeysByName = MAX_KEYS_BY_NAME;
   private boolean isHolding;
 
   private Contender(
@@ -145,7 +148,8 @@ final class Contender<H extends HeldLock> {
           + own.get()
           + " with this name; waited for "
           + line
-          + " to be deleted. If the caller is that holder, release first, because an acquisition cannot be nested, upgraded or downgraded. Otherwise, wait longer";
+          + " to be deleted. If the caller is that holder, release first, because an acquisition"
+          + " cannot be nested, upgraded or downgraded. Otherwise, wait longer";
     }
     return "others hold it; waited for "
         + line
@@ -199,9 +203,36 @@ final class Contender<H extends HeldLock> {
     QueueKey own = new QueueKey(recipes, session, role);
     key = own;
     var unused = own.loss().thenRun(() -> fail(session.ended(role.operation())));
-    // To evaluate a condition on a range, etcd loads all of its keys and values, and holds up other
-    // writes meanwhile.
-    join(own, !timer.mayWait() && role.permits() == 1 && !reader.hasForeignKeys());
+    boolean onlyIfFree = !timer.mayWait() && role.permits() == 1;
+    if (onlyIfFree && reader.isCrowded()) {
+      joinIfListedAsFree(own);
+    } else {
+      join(own, onlyIfFree);
+    }
+  }
+
+  /**
+   * Replaces the condition that the range is empty, for which etcd would load all foreign keys and
+   * their values while other writes wait. Joining without any check is no alternative: the keys of
+   * callers that are about to give up would make each next caller give up too.
+   */
+  private void joinIfListedAsFree(QueueKey own) {
+    var unused =
+        reader
+            .readAll(0)
+            .whenComplete(
+                (found, thrown) -> {
+                  if (thrown == null && found.keys().isEmpty()) {
+                    join(own, false);
+                  } else if (thrown == null) {
+                    outcome.complete(Optional.empty());
+                  } else if (!outcome.isDone()
+                      && reader.shouldReadAgain(QueueReader.unwrapped(thrown))) {
+                    joinIfListedAsFree(own);
+                  } else {
+                    fail(QueueReader.unwrapped(thrown));
+                  }
+                });
   }
 
   /**
@@ -292,17 +323,18 @@ final class Contender<H extends HeldLock> {
 
   /**
    * Reads the queue again, to see whether this contender's key still exists and which keys are
-   * ahead of it. No contender can get ahead later, so among foreign keys it is enough to read the
+   * ahead of it. No contender can get ahead later, so in a crowded range it is enough to read the
    * keys that were ahead before.
    */
   private void check(QueueKey own) {
-    boolean isByName = !reader.isClean() && !ahead.isEmpty() && ahead.size() <= MAX_KEYS_BY_NAME;
+    boolean isByName = reader.isCrowded() && !ahead.isEmpty() && ahead.size() <= maxKeysByName;
     List<Op> reads = new ArrayList<>(List.of(Op.get(own.key())));
     if (isByName) {
       ahead.forEach(older -> reads.add(Op.get(older.key())));
     } else {
       // With a revision filter, etcd loads the whole range whatever the limit.
-      Revision newest = reader.isClean() ? Revision.of(own.created().value() - 1) : Revision.NONE;
+      Revision newest =
+          reader.isUncrowded() ? Revision.of(own.created().value() - 1) : Revision.NONE;
       reads.add(Op.get(role.rivals(), get -> reader.limit(get.maxCreateRevision(newest))));
     }
     CompletableFuture<TxnResult> reading = kv().txn(Txn.of(reads.toArray(Op[]::new)));
@@ -310,7 +342,10 @@ final class Contender<H extends HeldLock> {
     var unused =
         reading.whenComplete(
             (result, failure) -> {
-              if (failure != null) {
+              if (isByName && failure instanceof EtcdException e && e.code() == Code.TOO_MANY_OPS) {
+                maxKeysByName = 0;
+                check(own);
+              } else if (failure != null) {
                 readFailed(own, failure);
               } else if (!own.isIn(result.get(0))) {
                 fail(keyDeleted());

@@ -13,6 +13,7 @@ import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,20 +24,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the contenders of one queue in bounded memory, however many {@linkplain ForeignKeys foreign
- * keys} share the queue's prefix. Immutable.
+ * keys} share the queue's prefix. Use one reader for one operation, and from one thread at a time.
  *
  * <p>The <em>first read</em> asks for a limited number of keys with their values, and normally
  * returns the whole queue. If it does not, this class reads the range page by page without values,
- * at the revision of the first read.
+ * at the revision of the first read. A range with so many foreign keys that reading their values
+ * matters is called <em>crowded</em>.
  */
 final class QueueReader {
-  /** The limit of the first read if the range had no foreign keys when it was last read. */
-  private static final int CLEAN_LIMIT = 1000;
+  /** The limit of the first read if the range was not crowded when it was last read. */
+  private static final int UNCROWDED_LIMIT = 1000;
 
   /** The limit of the first read of an unknown range, whose values may be large. */
   private static final int UNKNOWN_LIMIT = 16;
 
+  /** A range with up to this many foreign keys is not crowded. */
+  private static final int FEW_FOREIGN_KEYS = 16;
+
   private static final int PAGE_KEYS = 4096;
+
+  /**
+   * How often a reader asks for less after a response was too large. The last pages have 8 keys.
+   */
+  private static final int MAX_OVERFLOWS = 4;
 
   /** The contenders at one revision, oldest first. */
   record Contenders(List<KeyValue> keys, Revision revision) {}
@@ -46,6 +56,7 @@ final class QueueReader {
   private final KeyRange range;
   private final Bytes id; // identifies the range within the connection
   private final BiFunction<KeyRange, Consumer<GetOptions>, CompletableFuture<RangeResult>> reads;
+  private int overflows; // responses that were too large
 
   /**
    * Creates a reader for {@code range}, which is all or part of the queue of {@code role}.
@@ -76,18 +87,31 @@ final class QueueReader {
             role,
             role.keys(),
             (keys, options) -> completedFuture(recipes.kv().get(keys, options)));
+    long start = recipes.scheduler().nanoTime();
     while (true) {
       try {
-        RangeResult first = recipes.kv().get(role.keys(), reader::limit);
-        Revision revision = first.header().revision();
-        return new Contenders(reader.complete(first, revision, values).join(), revision);
+        return reader.readAll(values).join();
       } catch (EtcdException | CompletionException e) {
         Throwable failure = unwrapped(e);
-        if (!reader.shouldReadAgain(failure)) {
+        Duration timeout = recipes.kv().settings().timeout();
+        if (!reader.shouldReadAgain(failure)
+            || recipes.scheduler().since(start).compareTo(timeout) > 0) {
           throw failure instanceof RuntimeException known ? known : e;
         }
       }
     }
+  }
+
+  /** Makes the first read, and {@linkplain #complete completes} it. */
+  CompletableFuture<Contenders> readAll(int values) {
+    return reads
+        .apply(range, this::limit)
+        .thenCompose(
+            first -> {
+              Revision revision = first.header().revision();
+              return complete(first, revision, values)
+                  .thenApply(keys -> new Contenders(keys, revision));
+            });
   }
 
   static Throwable unwrapped(Throwable failure) {
@@ -95,20 +119,20 @@ final class QueueReader {
     return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
-  /** Returns whether the range had foreign keys when this client last read it. */
-  boolean hasForeignKeys() {
-    return recipes.foreignKeys().of(id) == ForeignKeys.Finding.PRESENT;
+  /** Returns whether the range was crowded when this client last read it. */
+  boolean isCrowded() {
+    return overflows > 0 || recipes.foreignKeys().of(id) == ForeignKeys.Finding.CROWDED;
   }
 
-  /** Returns whether the range had no foreign keys when this client last read it. */
-  boolean isClean() {
-    return recipes.foreignKeys().of(id) == ForeignKeys.Finding.ABSENT;
+  /** Returns whether this client has read the range before, and has found it not to be crowded. */
+  boolean isUncrowded() {
+    return overflows == 0 && recipes.foreignKeys().of(id) == ForeignKeys.Finding.UNCROWDED;
   }
 
   /** Sets the limit of the first read. */
   void limit(GetOptions first) {
-    int unknown = Math.min(CLEAN_LIMIT, Math.max(UNKNOWN_LIMIT, role.permits()));
-    first.limit(hasForeignKeys() ? 1 : isClean() ? CLEAN_LIMIT : unknown);
+    int unknown = Math.min(UNCROWDED_LIMIT, Math.max(UNKNOWN_LIMIT, role.permits()));
+    first.limit(isCrowded() ? 1 : isUncrowded() ? UNCROWDED_LIMIT : unknown);
   }
 
   /**
@@ -117,9 +141,8 @@ final class QueueReader {
    */
   boolean shouldReadAgain(@Nullable Throwable failure) {
     Code code = failure instanceof EtcdException known ? known.code() : Code.UNKNOWN;
-    if (code == Code.RESPONSE_TOO_LARGE && !hasForeignKeys()) {
-      recipes.foreignKeys().record(id, true);
-      return true;
+    if (code == Code.RESPONSE_TOO_LARGE) {
+      return ++overflows <= MAX_OVERFLOWS;
     }
     return code == Code.COMPACTED || code == Code.FUTURE_REVISION;
   }
@@ -139,9 +162,9 @@ final class QueueReader {
   }
 
   private List<KeyValue> found(List<KeyValue> queue, int allKeys) {
-    boolean hasForeignKeys = queue.size() < allKeys;
-    recipes.foreignKeys().record(id, hasForeignKeys);
-    if (hasForeignKeys) {
+    int foreignKeys = allKeys - queue.size();
+    recipes.foreignKeys().record(id, foreignKeys > (overflows > 0 ? 0 : FEW_FOREIGN_KEYS));
+    if (foreignKeys > 0) {
       recipes.foreignKeys().warnOnce(role.operation(), recipes.fullRange(role));
     }
     return queue;
@@ -149,8 +172,10 @@ final class QueueReader {
 
   private CompletableFuture<List<KeyValue>> readPages(
       KeyRange rest, Revision revision, List<KeyValue> queue, int keysRead) {
+    // The first overflow is normally that of the first read. Each further one shrinks the pages.
+    int pageKeys = PAGE_KEYS >> (3 * Math.max(0, overflows - 1));
     return reads
-        .apply(rest, get -> get.revision(revision).keysOnly().limit(PAGE_KEYS))
+        .apply(rest, get -> get.revision(revision).keysOnly().limit(pageKeys))
         .thenCompose(
             page ->
                 withLeases(page.kvs(), revision)
@@ -192,6 +217,11 @@ final class QueueReader {
 
   private CompletableFuture<List<KeyValue>> addValues(
       List<KeyValue> queue, Revision revision, int values) {
+    if (Math.min(values, queue.size()) > 1 && isUncrowded()) {
+      return reads
+          .apply(range, get -> get.revision(revision))
+          .thenApply(whole -> role.queue(whole.kvs()));
+    }
     List<KeyValue> all = new ArrayList<>(queue);
     CompletableFuture<List<KeyValue>> done = completedFuture(all);
     for (int i = 0; i < Math.min(values, all.size()); i++) {

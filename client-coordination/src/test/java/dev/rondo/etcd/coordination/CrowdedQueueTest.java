@@ -8,9 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time the queues that do not fit into the first read. */
 class CrowdedQueueTest extends TwoProcesses {
@@ -79,6 +82,33 @@ class CrowdedQueueTest extends TwoProcesses {
     assertThat(first.lock("a").tryAcquire()).isEmpty();
 
     assertThat(kv.get(KeyRange.prefix("a/")).header().revision()).isEqualTo(before);
+  }
+
+  /** The key of a failed attempt would look like a holder, and make other attempts fail too. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void aFailedTryAcquireAmongForeignKeysWritesNothing(int records) {
+    IntStream.range(0, records).forEach(i -> kv.put("a/" + i, "record"));
+    first.lock("a").tryAcquire().orElseThrow().close();
+    second.lock("a").acquire(FOREVER);
+    var before = kv.get(KeyRange.prefix("a/")).header().revision();
+
+    assertThat(first.lock("a").tryAcquire()).isEmpty();
+
+    assertThat(kv.get(KeyRange.prefix("a/")).header().revision()).isEqualTo(before);
+  }
+
+  @Test
+  void anObserverOfManyCandidatesStartsAfterAFewRoundTrips() {
+    for (int i = 0; i < 200; i++) {
+      var unused = second.election("a").campaignAsync("candidate " + i, FOREVER);
+    }
+    cluster.advance(TTL);
+    Duration oneRead = cluster.time(() -> first.lock("b").holders());
+
+    Duration start = cluster.time(() -> first.election("a").observe(leader -> {}));
+
+    assertThat(start).isLessThan(oneRead.multipliedBy(20));
   }
 
   private void putRecords(String name) {

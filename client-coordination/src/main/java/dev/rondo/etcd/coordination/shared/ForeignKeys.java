@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers, for one connection, which queues have <em>foreign keys</em>: keys under a lock's name
- * that do not belong to its contenders. A finding only determines how the client reads a queue, so
- * an outdated finding costs time but cannot break mutual exclusion. Thread-safe.
+ * Remembers, for one connection, which queues are crowded with <em>foreign keys</em>: keys under a
+ * lock's name that do not belong to its contenders. A finding only determines how the client reads
+ * a queue, so an outdated finding costs time but cannot break mutual exclusion. Thread-safe.
  */
 public final class ForeignKeys {
   private static final Logger log = LoggerFactory.getLogger(ForeignKeys.class);
@@ -22,11 +22,11 @@ public final class ForeignKeys {
   /** Limits the warnings of an application that has a lock for each of its records. */
   private static final int MAX_WARNINGS = 10;
 
-  /** Whether the latest read of a queue has found foreign keys. */
+  /** Whether the latest read of a queue has found too many foreign keys to read their values. */
   public enum Finding {
     UNKNOWN,
-    ABSENT,
-    PRESENT
+    UNCROWDED,
+    CROWDED
   }
 
   // Both guarded by this. The findings are in the order of their last use.
@@ -37,8 +37,8 @@ public final class ForeignKeys {
     return findings.getOrDefault(queue, Finding.UNKNOWN);
   }
 
-  public synchronized void record(Bytes queue, boolean hasForeignKeys) {
-    findings.put(queue, hasForeignKeys ? Finding.PRESENT : Finding.ABSENT);
+  public synchronized void record(Bytes queue, boolean isCrowded) {
+    findings.put(queue, isCrowded ? Finding.CROWDED : Finding.UNCROWDED);
     if (findings.size() > MAX_FINDINGS) {
       findings.remove(findings.keySet().iterator().next());
     }

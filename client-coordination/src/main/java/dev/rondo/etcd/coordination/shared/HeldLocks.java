@@ -3,7 +3,9 @@ package dev.rondo.etcd.coordination.shared;
 import dev.rondo.etcd.api.KeyRange;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -24,23 +26,36 @@ public final class HeldLocks implements AutoCloseable {
 
   private final Map<Object, Entry> locks = new ConcurrentHashMap<>();
 
+  /** An index, because every acquisition that times out looks for the locks in its queue. */
+  private final Map<KeyRange, Set<Object>> byQueue = new ConcurrentHashMap<>();
+
   /**
    * Adds a lock.
    *
    * @param kind such as "read lock"
    * @param keys the range of the lock's queue, including the namespace
    */
-  public void add(Object lock, String kind, KeyRange keys, BooleanSupplier isHeld) {
+  public synchronized void add(Object lock, String kind, KeyRange keys, BooleanSupplier isHeld) {
     locks.put(lock, new Entry(kind, keys, isHeld));
+    byQueue.computeIfAbsent(keys, absent -> ConcurrentHashMap.newKeySet()).add(lock);
   }
 
-  public void remove(Object lock) {
-    locks.remove(lock);
+  public synchronized void remove(Object lock) {
+    Entry removed = locks.remove(lock);
+    if (removed != null) {
+      byQueue.computeIfPresent(
+          removed.keys(), (keys, queue) -> queue.remove(lock) && queue.isEmpty() ? null : queue);
+    }
   }
 
   /** Returns the kind of lock that is held in the queue {@code keys}, if any. */
   public Optional<String> kindHeldAt(KeyRange keys) {
-    return held().filter(lock -> lock.keys().equals(keys)).map(Entry::kind).findAny();
+    return byQueue.getOrDefault(keys, Set.of()).stream()
+        .map(locks::get)
+        .filter(Objects::nonNull)
+        .filter(lock -> lock.isHeld().getAsBoolean())
+        .map(Entry::kind)
+        .findAny();
   }
 
   /** Returns whether a lock of any kind except {@code ignored} is held. */
@@ -54,14 +69,14 @@ public final class HeldLocks implements AutoCloseable {
 
   /** Warns about the locks that are still held. */
   @Override
-  public synchronized void close() {
+  public void close() {
     List<String> names =
         held()
             .map(lock -> "the " + lock.kind() + " at " + lock.keys())
             .distinct()
             .sorted()
             .toList();
-    locks.clear();
+    locks.keySet().forEach(this::remove);
     if (!names.isEmpty()) {
       int more = names.size() - MAX_NAMES;
       String listed = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));

@@ -8,9 +8,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.HeldLock;
@@ -33,6 +37,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -187,12 +192,56 @@ class ForeignKeysTest {
       member.kv().put(name + "/0" + i, "x".repeat(600_000));
     }
 
-    try (Etcd small =
-        Etcd.builder().endpoints(member.cluster().endpoints()).maxResponseBytes(1 << 20).build()) {
+    try (Etcd small = clientWithResponseLimit(1 << 20)) {
       small.coordination().lock(name).acquire(PATIENCE).close();
     }
 
     awaitContenders(3); // only the three records remain
+  }
+
+  @Test
+  void pagesShrinkToFitASmallResponseLimit() {
+    coordination.election(name).campaign("me", PATIENCE);
+
+    try (Etcd small = clientWithResponseLimit(8 << 10)) {
+      assertThat(small.coordination().election(name).leader()).isPresent();
+    }
+  }
+
+  @Test
+  void aLeadersValueThatExceedsTheResponseLimitFailsTheRead() {
+    coordination.election(name).campaign("x".repeat(100_000), PATIENCE);
+
+    try (Etcd small = clientWithResponseLimit(64 << 10)) {
+      assertThatThrownBy(small.coordination().election(name)::leader)
+          .isInstanceOfSatisfying(
+              EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.RESPONSE_TOO_LARGE));
+    }
+  }
+
+  @Test
+  void waitersGetTheLockIfEtcdAllowsFewOperationsInATransaction() {
+    try (var strict = CompanionCluster.builder().timings(Timings.FAST).maxTxnOps(4).start();
+        Etcd client = Etcd.builder().endpoints(strict.endpoints()).build()) {
+      for (int i = 0; i < 20; i++) {
+        client.kv().put("orders/" + i, "");
+      }
+      Lock lock = client.coordination().lock("orders");
+      HeldLock first = lock.acquire(PATIENCE);
+      List<CompletableFuture<Void>> waiters = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        waiters.add(lock.acquireAsync(PATIENCE).thenCompose(HeldLock::closeAsync));
+      }
+      await().until(() -> client.kv().get(KeyRange.prefix("orders/")).count() == 20 + 1 + 8);
+
+      first.close();
+
+      waiters.forEach(waiter -> assertThat(waiter).succeedsWithin(PATIENCE));
+    }
+  }
+
+  private Etcd clientWithResponseLimit(int bytes) {
+    return Etcd.builder().endpoints(member.cluster().endpoints()).maxResponseBytes(bytes).build();
   }
 
   @Test
