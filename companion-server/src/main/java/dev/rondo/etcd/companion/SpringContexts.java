@@ -1,7 +1,6 @@
 package dev.rondo.etcd.companion;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,7 +11,8 @@ import java.util.Optional;
 final class SpringContexts implements AutoCloseable {
   private static final String TEST_PACKAGE = "org.springframework.test.context.";
 
-  private final Map<Object, CompanionCluster> kept = new IdentityHashMap<>(); // guarded by this
+  private final IdentityHashMap<Object, CompanionCluster> kept =
+      new IdentityHashMap<>(); // guarded by this
 
   /** Returns whether the calling thread is creating an application context for a test. */
   static boolean isLoading() {
