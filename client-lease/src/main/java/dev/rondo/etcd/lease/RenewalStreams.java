@@ -143,7 +143,7 @@ final class RenewalStreams implements RenewalStream.RenewalListener {
       } else if (next.isRepeated() && awaiting.get().isReady()) {
         // The renewal in flight may be a repetition that just missed a proxy's answer. It is too
         // old to stand in for this renewal, because the TTL counts from the send time.
-        awaiting.get().send(next.id());
+        awaiting.get().sendDue(next.id());
       }
       due.remove(next);
       next.sent();

@@ -36,6 +36,24 @@ class RepeatedRenewalsTest {
     assertThat(given.heard).doesNotContain(LeaseState.EXPIRED_UNCONFIRMED);
   }
 
+  /**
+   * One round of renewals takes 40 % of the TTL, so a lease is occasionally unconfirmed. With a
+   * queue that never drains, each lease would be unconfirmed every few seconds.
+   */
+  @Test
+  void theQueueOfManyShortLeasesDrainsAtAMemberThatAnswersSlowly() {
+    given.server.ttl = 2;
+    for (int id = 1; id <= 8; id++) {
+      given.keep(LeaseId.of(id), ofSeconds(2));
+    }
+    given.advance(ofSeconds(10));
+
+    given.server.renewalTime = ofMillis(100);
+    given.advance(ofMinutes(2));
+
+    assertThat(given.heard).filteredOn(LeaseState.EXPIRED_UNCONFIRMED::equals).hasSizeLessThan(100);
+  }
+
   @Test
   void repetitionsPauseWhenTheResponsesFallBehind() {
     var stream = sendRenewalAndRepetitions();

@@ -105,6 +105,19 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     }
   }
 
+  /**
+   * Sends a renewal that is due although an earlier one for the lease is unanswered. If several
+   * leases are queued at a slow member, this renewal would keep the queue from draining, so it is
+   * treated like a repetition.
+   */
+  public void sendDue(LeaseId id) {
+    if (slowRenewals >= SLOW_IN_A_ROW && inFlight() > 1) {
+      repeat(id);
+    } else {
+      send(id);
+    }
+  }
+
   public void send(LeaseId id) {
     unanswered
         .computeIfAbsent(id, sent -> new UnansweredRenewals())
