@@ -38,8 +38,9 @@ final class QueueReader {
   /** The limit of the first read of an unknown range, whose values may be large. */
   private static final int UNKNOWN_LIMIT = 16;
 
-  /** A range with up to this many foreign keys is not crowded. */
+  // A range whose foreign keys stay within both of these limits is not crowded.
   private static final int FEW_FOREIGN_KEYS = 16;
+  private static final int FEW_FOREIGN_BYTES = 64 * 1024;
 
   private static final int PAGE_KEYS = 4096;
 
@@ -155,19 +156,32 @@ final class QueueReader {
    */
   CompletableFuture<List<KeyValue>> complete(RangeResult first, Revision revision, int values) {
     if (!first.more()) {
-      return completedFuture(found(role.queue(first.kvs()), first.kvs().size()));
+      List<KeyValue> queue = role.queue(first.kvs());
+      int foreignKeys = first.kvs().size() - queue.size();
+      long foreignBytes = valueBytes(first.kvs()) - valueBytes(queue);
+      report(foreignKeys > 0, foreignKeys > FEW_FOREIGN_KEYS || foreignBytes > FEW_FOREIGN_BYTES);
+      return completedFuture(queue);
     }
     return readPages(range, revision, new ArrayList<>(), 0)
         .thenCompose(queue -> addValues(queue, revision, values));
   }
 
-  private List<KeyValue> found(List<KeyValue> queue, int allKeys) {
-    int foreignKeys = allKeys - queue.size();
-    recipes.foreignKeys().record(id, foreignKeys > (overflows > 0 ? 0 : FEW_FOREIGN_KEYS));
-    if (foreignKeys > 0) {
+  private static long valueBytes(List<KeyValue> keys) {
+    return keys.stream().mapToLong(kv -> kv.value().size()).sum();
+  }
+
+  /** Ends a listing without values. Any foreign key counts, because its value may be large. */
+  private List<KeyValue> listed(List<KeyValue> queue, int allKeys) {
+    boolean hasForeignKeys = allKeys > queue.size();
+    report(hasForeignKeys, hasForeignKeys);
+    return queue;
+  }
+
+  private void report(boolean hasForeignKeys, boolean isCrowded) {
+    recipes.foreignKeys().record(id, isCrowded);
+    if (hasForeignKeys) {
       recipes.foreignKeys().warnOnce(role.operation(), recipes.fullRange(role));
     }
-    return queue;
   }
 
   private CompletableFuture<List<KeyValue>> readPages(
@@ -189,7 +203,7 @@ final class QueueReader {
                                   revision,
                                   queue,
                                   total)
-                              : completedFuture(found(role.queue(queue), total));
+                              : completedFuture(listed(role.queue(queue), total));
                         }));
   }
 

@@ -200,6 +200,21 @@ class ForeignKeysTest {
   }
 
   @Test
+  void aFewLargeValuesAreReadOnlyOnce() {
+    String other = member.newPrefix() + "reports";
+    member.kv().put(other + "/0", "");
+    for (int i = 1; i <= 4; i++) {
+      member.kv().put(other + "/" + i, "x".repeat(100_000));
+    }
+
+    for (int i = 0; i < 5; i++) {
+      coordination.lock(other).acquire(PATIENCE).close();
+    }
+
+    assertThat(received.count.get()).isLessThan(500_000);
+  }
+
+  @Test
   void pagesShrinkToFitASmallResponseLimit() {
     coordination.election(name).campaign("me", PATIENCE);
 
