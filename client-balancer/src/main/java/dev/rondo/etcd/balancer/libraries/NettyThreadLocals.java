@@ -19,7 +19,10 @@ public final class NettyThreadLocals {
 
   private static boolean canLeak() {
     try {
-      return NettyFlightRecorder.isUnloadable(InternalThreadLocalMap.class.getClassLoader());
+      ClassLoader netty = InternalThreadLocalMap.class.getClassLoader();
+      // An executable jar of Spring Boot has its own class loader, but is never undeployed.
+      return NettyFlightRecorder.isUnloadable(netty)
+          && !netty.getClass().getName().startsWith("org.springframework.boot.loader.");
     } catch (LinkageError | SecurityException e) { // LibraryCheck reports it if Netty is missing
       return false;
     }
