@@ -427,7 +427,6 @@ public final class CompanionClusterBuilder {
         disks);
   }
 
-  /** Returns a description of the main settings, which never includes passwords. */
   /** Returns whether two clusters from this builder could not run at the same time. */
   boolean hasFixedPortOrDirectory() {
     return dataDir != null
@@ -438,6 +437,7 @@ public final class CompanionClusterBuilder {
             .anyMatch(url -> url.port() != 0);
   }
 
+  /** Returns a description of the main settings, which never includes passwords. */
   @Override
   public String toString() {
     return "CompanionClusterBuilder[members=%s, timings=%s, tls=%s, dataDir=%s]"

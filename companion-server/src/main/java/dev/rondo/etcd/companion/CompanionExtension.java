@@ -106,10 +106,15 @@ public final class CompanionExtension
 
   @Override
   public synchronized void beforeAll(ExtensionContext context) {
+    Optional<CompanionCluster> kept = contexts.clusterFor(context.getRequiredTestClass());
     if (classes++ == 0) {
-      Optional<CompanionCluster> kept = contexts.takeFor(context.getRequiredTestClass());
+      contexts.closeUnused();
       isUsedBySpring = kept.isPresent();
       cluster = kept.orElseGet(builder::start);
+    } else if (kept.isPresent() && !kept.get().equals(cluster)) {
+      throw new IllegalStateException(
+          "Spring has cached this class's application context, which is connected to another"
+              + " cluster than the enclosing or parallel test class; use @DirtiesContext");
     }
   }
 
@@ -147,27 +152,20 @@ public final class CompanionExtension
 
   @Override
   public synchronized void afterAll(ExtensionContext context) {
+    var running = cluster;
+    // A cluster with a fixed port or directory cannot be kept, because the next one needs them.
+    if (running != null && isUsedBySpring && !builder.hasFixedPortOrDirectory()) {
+      contexts.keep(context.getRequiredTestClass(), running);
+      var endOfRun = new EndOfRun();
+      context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(endOfRun, endOfRun);
+    }
     if (--classes == 0) {
-      if (keepForSpring(context)) {
+      if (running != null && contexts.isKept(running)) {
         cluster = null;
       } else {
         close();
       }
     }
-  }
-
-  /** A cluster with a fixed port or directory cannot be kept, because the next one needs them. */
-  private boolean keepForSpring(ExtensionContext context) {
-    var running = cluster;
-    if (running == null
-        || !isUsedBySpring
-        || builder.hasFixedPortOrDirectory()
-        || !contexts.keep(context.getRequiredTestClass(), running)) {
-      return false;
-    }
-    var endOfRun = new EndOfRun();
-    context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).put(endOfRun, endOfRun);
-    return true;
   }
 
   private void close() {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion;
 
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,34 +15,35 @@ final class SpringContexts implements AutoCloseable {
   private final IdentityHashMap<Object, CompanionCluster> kept =
       new IdentityHashMap<>(); // guarded by this
 
-  /** Returns whether the calling thread is creating an application context for a test. */
+  /** Returns whether the calling thread is creating a test's application context, or a bean. */
   static boolean isLoading() {
-    return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getMethodName().equals("loadContext")
-                            && frame.getClassName().startsWith(TEST_PACKAGE)));
+    return StackWalker.getInstance().walk(frames -> frames.anyMatch(SpringContexts::isLoading));
   }
 
-  /** Takes over {@code cluster} if Spring has cached a context for {@code test}. */
-  synchronized boolean keep(Class<?> test, CompanionCluster cluster) {
-    return cachedContextOf(test)
-        .filter(context -> kept.putIfAbsent(context, cluster) == null)
-        .isPresent();
+  private static boolean isLoading(StackWalker.StackFrame frame) {
+    return frame.getClassName().startsWith("org.springframework.")
+        && List.of("loadContext", "createBean").contains(frame.getMethodName());
   }
 
-  /** Hands back the cluster of the cached context that {@code test} is going to use, if any. */
-  synchronized Optional<CompanionCluster> takeFor(Class<?> test) {
-    kept.forEach(
-        (context, cluster) -> {
-          if (!isActive(context)) { // for example, because of @DirtiesContext
-            cluster.close();
-          }
-        });
+  /** Keeps {@code cluster} for the context that Spring has cached for {@code test}, if any. */
+  synchronized void keep(Class<?> test, CompanionCluster cluster) {
+    cachedContextOf(test).ifPresent(context -> kept.putIfAbsent(context, cluster));
+  }
+
+  synchronized boolean isKept(CompanionCluster cluster) {
+    return kept.containsValue(cluster);
+  }
+
+  /** Returns the cluster of the cached context that {@code test} is going to use, if any. */
+  synchronized Optional<CompanionCluster> clusterFor(Class<?> test) {
+    return kept.isEmpty() ? Optional.empty() : cachedContextOf(test).map(kept::get);
+  }
+
+  /** Closes the clusters whose contexts are all closed, for example by {@code @DirtiesContext}. */
+  synchronized void closeUnused() {
+    List<CompanionCluster> before = List.copyOf(kept.values());
     kept.keySet().removeIf(context -> !isActive(context));
-    return kept.isEmpty() ? Optional.empty() : cachedContextOf(test).map(kept::remove);
+    before.stream().filter(cluster -> !isKept(cluster)).forEach(CompanionCluster::close);
   }
 
   private static Optional<Object> cachedContextOf(Class<?> test) {

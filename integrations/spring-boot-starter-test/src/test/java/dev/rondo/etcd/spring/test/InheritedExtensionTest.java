@@ -11,6 +11,7 @@ import dev.rondo.etcd.testing.Slow;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.testkit.engine.EngineTestKit;
@@ -18,6 +19,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
@@ -68,6 +70,14 @@ class InheritedExtensionTest {
     assertThat(CLUSTERS).hasSize(2);
   }
 
+  @Test
+  void aClassThatSharesTheContextOfANestedClassSharesItsCluster() {
+    run(WithNested.class, LikeNested.class);
+
+    assertThat(CLUSTERS).hasSize(1);
+    new TestContextManager(LikeNested.class).getTestContext().markApplicationContextDirty(null);
+  }
+
   private static void run(Class<?> first, Class<?> second) {
     var results =
         EngineTestKit.engine("junit-jupiter")
@@ -116,6 +126,20 @@ class InheritedExtensionTest {
   static class Unrelated extends Base {}
 
   static class AlsoUnrelated extends Unrelated {}
+
+  static class WithNested extends SpringBase {
+    @Nested
+    @ActiveProfiles("nested")
+    class WithProfile {
+      @Test
+      void storesAnOrder(@Autowired Etcd etcd) {
+        etcd.kv().put("orders/18", "paid");
+      }
+    }
+  }
+
+  @ActiveProfiles("nested")
+  static class LikeNested extends SpringBase {}
 
   static class Plain extends Base {}
 
