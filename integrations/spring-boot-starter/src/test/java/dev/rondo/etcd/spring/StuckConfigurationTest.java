@@ -41,6 +41,7 @@ import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -185,6 +186,23 @@ class StuckConfigurationTest {
       shop.awaitMax(5);
       await().until(() -> !operator.isAlive());
       assertThat(shop.property("limits.max")).isEqualTo("5");
+    }
+  }
+
+  @Test
+  void aRefreshThatOverlapsTheShutdownEnds() {
+    try (Shop shop = Shop.start(shop().sources(CloudRefreshTest.Cloud.class));
+        gate) {
+      SlowConfigServer.GATE.set(gate);
+      var operator = new Thread(shop.context().getBean(ContextRefresher.class)::refresh);
+      operator.start();
+      gate.awaitCaller();
+      store.put("shop/limits.max", 5);
+
+      shop.context().publishEvent(new ContextClosedEvent(shop.context()));
+      gate.open();
+
+      await().until(() -> !operator.isAlive() && threadsNamed("rondo-config") == 0);
     }
   }
 

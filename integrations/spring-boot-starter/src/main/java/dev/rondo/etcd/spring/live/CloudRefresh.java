@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -38,6 +39,7 @@ final class CloudRefresh implements BeanRefresh {
   private final PendingRefresh pending;
   private final RefreshLock lock;
   private final IsolatedTask task;
+  private volatile @Nullable Object refresher; // null until it is first needed
 
   CloudRefresh(ConfigurableApplicationContext context, ConfigThreads threads) {
     this.context = context;
@@ -47,11 +49,16 @@ final class CloudRefresh implements BeanRefresh {
     this.task = new IsolatedTask(threads, "rondo-config-refresh", this::refreshPending);
   }
 
+  /** Remembers the result, because a context that is closing no longer provides beans. */
   private Object refresher() {
-    return threads.isStopped() // a context that is closing no longer provides beans
-        ? this
-        : Objects.requireNonNullElse(
-            context.getBeanProvider(ContextRefresher.class).getIfUnique(), this);
+    Object known = refresher;
+    if (known == null) {
+      known =
+          Objects.requireNonNullElse(
+              context.getBeanProvider(ContextRefresher.class).getIfUnique(), this);
+      refresher = known;
+    }
+    return known;
   }
 
   @Override

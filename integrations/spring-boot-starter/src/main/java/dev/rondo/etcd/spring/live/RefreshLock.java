@@ -2,7 +2,6 @@ package dev.rondo.etcd.spring.live;
 
 import dev.rondo.etcd.spring.threads.ConfigThreads;
 import dev.rondo.etcd.spring.threads.IsolatedTask;
-import dev.rondo.etcd.spring.threads.StallMonitor;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RefreshLock {
   private final Supplier<Object> refresher;
-  private final StallMonitor stalls;
+  private final ConfigThreads threads;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final IsolatedTask betweenRefreshes;
   private volatile @Nullable Reload reload; // written only by the holder of the refresher's monitor
@@ -34,7 +33,7 @@ final class RefreshLock {
 
   RefreshLock(Supplier<Object> refresher, ConfigThreads threads) {
     this.refresher = refresher;
-    this.stalls = threads.stalls();
+    this.threads = threads;
     this.betweenRefreshes =
         new IsolatedTask(threads, "rondo-config-change", () -> withMonitor(this::runWaiting));
   }
@@ -52,8 +51,12 @@ final class RefreshLock {
     while (!done.isDone()) {
       Reload obstacle = runWaitingUnlessReloading();
       if (obstacle != null) {
-        stalls.watch(
-            "Spring Cloud's reload of the environment", obstacle.thread(), obstacle.ended()::join);
+        threads
+            .stalls()
+            .watch(
+                "Spring Cloud's reload of the environment",
+                obstacle.thread(),
+                () -> threads.awaitUnlessStopped(obstacle.ended()));
       }
     }
     try {
@@ -65,7 +68,8 @@ final class RefreshLock {
 
   /** Returns the reload that keeps the changes from running, or null if they have run. */
   private synchronized @Nullable Reload runWaitingUnlessReloading() {
-    Reload current = reload;
+    // After the stop, no thread is left to notice that a reload has failed.
+    Reload current = threads.isStopped() ? null : reload;
     if (current == null) {
       runWaiting();
     }

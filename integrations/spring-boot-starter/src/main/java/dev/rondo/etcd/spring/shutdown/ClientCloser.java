@@ -57,7 +57,6 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
     public void onApplicationEvent(ContextClosedEvent event) {
       if (context.equals(event.getApplicationContext())) {
         lastTasks.begin();
-        new DestructionOrder(context.getBeanFactory()).arrangeAround(CALLBACK, managed);
       }
     }
   }
@@ -111,6 +110,9 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
       if (context.isRunning()) { // the application has removed this bean, and keeps running
         close(bean);
       } else if (bean instanceof Etcd client) {
+        if (clients.isEmpty()) { // not on ContextClosedEvent, which a failed startup lacks
+          new DestructionOrder(context.getBeanFactory()).arrangeAround(CALLBACK, managed);
+        }
         clients.add(client);
       } else {
         parts.add((ClosedWithClient) bean);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.spring.threads;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -28,7 +29,9 @@ public final class ConfigThreads {
           new SynchronousQueue<>(),
           task -> create(IDLE, task),
           new ThreadPoolExecutor.DiscardPolicy());
-  private volatile boolean isStopped; // needed because application code may swallow the interrupt
+
+  /** Needed in addition to the interrupts, which application code may swallow. */
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private static ThreadGroup groupWithNormalPriority() {
     ThreadGroup group = Thread.currentThread().getThreadGroup();
@@ -61,7 +64,7 @@ public final class ConfigThreads {
     thread.setName(name);
     running.add(thread);
     try {
-      if (!isStopped) {
+      if (!isStopped()) {
         task.run();
       }
     } finally {
@@ -75,7 +78,12 @@ public final class ConfigThreads {
   }
 
   public boolean isStopped() {
-    return isStopped;
+    return stopped.isDone();
+  }
+
+  /** Waits until {@code event} has completed or {@link #stop} has been called. */
+  public void awaitUnlessStopped(CompletableFuture<?> event) {
+    CompletableFuture.anyOf(event, stopped).join();
   }
 
   /**
@@ -83,7 +91,7 @@ public final class ConfigThreads {
    * a listener may be closing the application context.
    */
   public void stop() {
-    isStopped = true;
+    stopped.complete(null);
     stalls.stop();
     pool.shutdown();
     for (Thread thread : running) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.spring.EtcdBuilderCustomizer;
 import dev.rondo.etcd.spring.SharedStore;
 import dev.rondo.etcd.spring.Shop;
 import dev.rondo.etcd.spring.WithoutSpringCloud;
@@ -36,8 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
@@ -173,6 +176,24 @@ class ShutdownOrderTest {
   }
 
   @Test
+  void aFailedStartupAlsoClosesTheClientLast() {
+    assertThatThrownBy(minimal(RefreshScopedLastWords.class, FailingStartup.class)::run)
+        .hasMessageContaining("thrown by the test");
+
+    assertThat(store.kv().get("goodbye")).isPresent();
+  }
+
+  @Test
+  void theClassThatDeclaresACustomizerCanUseTheClientWhileItIsDestroyed() {
+    ConfigurableApplicationContext context = minimal(LastWordsWithCustomizer.class).run();
+    task.client.complete(context.getBean(Etcd.class));
+
+    context.close();
+
+    assertThat(store.kv().get("goodbye")).isPresent();
+  }
+
+  @Test
   void aTaskCanLookUpServicesUntilItEnds() {
     ConfigurableApplicationContext context = minimal(SpringExecutor.class, Discovery.class).run();
     DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
@@ -237,9 +258,10 @@ class ShutdownOrderTest {
     assertThat(tunnel.wasClientClosedFirst).isTrue();
   }
 
-  @Test
-  void anExecutorThatTheClientUsesStillFinishesItsTasksFirst() {
-    assertThatTheTaskSurvivesTheClose(minimal(SpringExecutor.class, ClientOnExecutor.class).run());
+  @ParameterizedTest
+  @ValueSource(classes = {ClientOnExecutor.class, TunnelBesideExecutor.class})
+  void anExecutorThatTheClientDependsOnStillFinishesItsTasksFirst(Class<?> client) {
+    assertThatTheTaskSurvivesTheClose(minimal(SpringExecutor.class, client).run());
   }
 
   @Test
@@ -450,6 +472,24 @@ class ShutdownOrderTest {
     }
   }
 
+  static class LastWordsWithCustomizer extends LastWords {
+    @Bean
+    EtcdBuilderCustomizer renaming() {
+      return builder -> builder.userAgent("renamed");
+    }
+  }
+
+  static class FailingStartup {
+    @Bean
+    SmartInitializingSingleton failure(Task task, Etcd etcd, LastWords scoped) {
+      return () -> {
+        task.client.complete(etcd);
+        ((ScopedObject) scoped).getTargetObject();
+        throw new IllegalStateException("thrown by the test");
+      };
+    }
+  }
+
   static class OwnClient {
     @Bean
     Etcd own() {
@@ -480,6 +520,20 @@ class ShutdownOrderTest {
     @Bean
     Etcd onExecutor(ThreadPoolTaskExecutor executor) {
       return Etcd.builder().endpoints(store.endpoints()).executor(executor).build();
+    }
+  }
+
+  static class TunnelBesideExecutor {
+    @Autowired ThreadPoolTaskExecutor executor;
+
+    @Bean
+    DisposableBean resource() {
+      return () -> {};
+    }
+
+    @Bean
+    EtcdBuilderCustomizer usesResource(DisposableBean resource) {
+      return builder -> {};
     }
   }
 
