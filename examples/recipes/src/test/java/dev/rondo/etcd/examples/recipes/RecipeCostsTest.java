@@ -136,14 +136,16 @@ class RecipeCostsTest {
   }
 
   @Test
-  void anAttemptKeepsTheLeaseOfItsJobAndAddsNoKeyThatOutlivesIt() throws InterruptedException {
+  void anAttemptKeepsTheLeaseOfItsJobAndTheNextPollDeletesItsCounter() throws InterruptedException {
     LeaseId lease = etcd.leases().grant(ofHours(1)).id();
     etcd.kv().put(WorkQueue.WAITING + 17, "", put -> put.lease(lease));
 
-    boolean isFinished =
-        new WorkQueue(etcd, "a", (id, job) -> etcd.leases().revoke(lease)).doNextJob();
+    var worker = new WorkQueue(etcd, "a", (id, job) -> etcd.leases().revoke(lease));
 
-    assertThat(isFinished).isFalse();
+    assertThat(worker.doNextJob()).isFalse();
+    assertThat(etcd.kv().get(KeyRange.prefix(WorkQueue.WAITING)).kvs()).isEmpty();
+
+    assertThat(worker.doNextJob()).isFalse();
     assertThat(etcd.kv().get(KeyRange.prefix("jobs/")).kvs()).isEmpty();
   }
 
