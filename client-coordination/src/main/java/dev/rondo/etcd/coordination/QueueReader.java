@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
+import dev.rondo.etcd.coordination.shared.ForeignKeys.Finding;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
@@ -122,12 +123,13 @@ final class QueueReader {
 
   /** Returns whether the range was crowded when this client last read it. */
   boolean isCrowded() {
-    return overflows > 0 || recipes.foreignKeys().of(id) == ForeignKeys.Finding.CROWDED;
+    Finding finding = recipes.foreignKeys().of(id);
+    return overflows > 0 || finding == Finding.MANY_KEYS || finding == Finding.LARGE_VALUES;
   }
 
   /** Returns whether this client has read the range before, and has found it not to be crowded. */
   boolean isUncrowded() {
-    return overflows == 0 && recipes.foreignKeys().of(id) == ForeignKeys.Finding.UNCROWDED;
+    return overflows == 0 && recipes.foreignKeys().of(id) == Finding.UNCROWDED;
   }
 
   /** Sets the limit of the first read. */
@@ -155,36 +157,42 @@ final class QueueReader {
    * @param values how many of the oldest contenders must have their values
    */
   CompletableFuture<List<KeyValue>> complete(RangeResult first, Revision revision, int values) {
+    List<KeyValue> known = role.queue(first.kvs());
+    boolean isLarge = valueBytes(first.kvs()) - valueBytes(known) > FEW_FOREIGN_BYTES;
     if (!first.more()) {
-      List<KeyValue> queue = role.queue(first.kvs());
-      int foreignKeys = first.kvs().size() - queue.size();
-      long foreignBytes = valueBytes(first.kvs()) - valueBytes(queue);
-      report(foreignKeys > 0, foreignKeys > FEW_FOREIGN_KEYS || foreignBytes > FEW_FOREIGN_BYTES);
-      return completedFuture(queue);
+      report(first.kvs().size() - known.size(), isLarge);
+      return completedFuture(known);
     }
-    return readPages(range, revision, new ArrayList<>(), 0)
-        .thenCompose(queue -> addValues(queue, revision, values));
+    // The pages have no values, so they cannot disprove an earlier finding of large values.
+    boolean mayBeLarge =
+        isLarge || overflows > 0 || recipes.foreignKeys().of(id) == Finding.LARGE_VALUES;
+    List<KeyValue> found = new ArrayList<>();
+    return readPages(range, revision, found, 0)
+        .thenCompose(
+            allKeys -> {
+              report(allKeys - found.size(), mayBeLarge);
+              return addValues(role.queue(found), revision, values);
+            });
   }
 
   private static long valueBytes(List<KeyValue> keys) {
     return keys.stream().mapToLong(kv -> kv.value().size()).sum();
   }
 
-  /** Ends a listing without values. Any foreign key counts, because its value may be large. */
-  private List<KeyValue> listed(List<KeyValue> queue, int allKeys) {
-    boolean hasForeignKeys = allKeys > queue.size();
-    report(hasForeignKeys, hasForeignKeys);
-    return queue;
-  }
-
-  private void report(boolean hasForeignKeys, boolean isCrowded) {
-    recipes.foreignKeys().record(id, isCrowded);
-    if (hasForeignKeys) {
+  private void report(long foreignKeys, boolean hasLargeValues) {
+    Finding byCount = foreignKeys > FEW_FOREIGN_KEYS ? Finding.MANY_KEYS : Finding.UNCROWDED;
+    recipes
+        .foreignKeys()
+        .record(id, foreignKeys > 0 && hasLargeValues ? Finding.LARGE_VALUES : byCount);
+    if (foreignKeys > 0) {
       recipes.foreignKeys().warnOnce(role.operation(), recipes.fullRange(role));
     }
   }
 
-  private CompletableFuture<List<KeyValue>> readPages(
+  /**
+   * Adds the contenders in {@code rest} to {@code queue}, and returns the number of all its keys.
+   */
+  private CompletableFuture<Integer> readPages(
       KeyRange rest, Revision revision, List<KeyValue> queue, int keysRead) {
     // The first overflow is normally that of the first read. Each further one shrinks the pages.
     int pageKeys = PAGE_KEYS >> (3 * Math.max(0, overflows - 1));
@@ -203,7 +211,7 @@ final class QueueReader {
                                   revision,
                                   queue,
                                   total)
-                              : completedFuture(listed(role.queue(queue), total));
+                              : completedFuture(total);
                         }));
   }
 

@@ -100,6 +100,7 @@ class CrowdedQueueTest extends TwoProcesses {
 
   @Test
   void anObserverOfManyCandidatesStartsAfterAFewRoundTrips() {
+    kv.put("a/note", "");
     for (int i = 0; i < 200; i++) {
       var unused = second.election("a").campaignAsync("candidate " + i, FOREVER);
     }

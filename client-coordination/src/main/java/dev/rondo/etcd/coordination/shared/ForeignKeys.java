@@ -22,11 +22,12 @@ public final class ForeignKeys {
   /** Limits the warnings of an application that has a lock for each of its records. */
   private static final int MAX_WARNINGS = 10;
 
-  /** Whether the latest read of a queue has found too many foreign keys to read their values. */
+  /** What the latest read of a queue has found. The last two findings make a queue crowded. */
   public enum Finding {
     UNKNOWN,
     UNCROWDED,
-    CROWDED
+    MANY_KEYS,
+    LARGE_VALUES
   }
 
   // Both guarded by this. The findings are in the order of their last use.
@@ -37,8 +38,8 @@ public final class ForeignKeys {
     return findings.getOrDefault(queue, Finding.UNKNOWN);
   }
 
-  public synchronized void record(Bytes queue, boolean isCrowded) {
-    findings.put(queue, isCrowded ? Finding.CROWDED : Finding.UNCROWDED);
+  public synchronized void record(Bytes queue, Finding finding) {
+    findings.put(queue, finding);
     if (findings.size() > MAX_FINDINGS) {
       findings.remove(findings.keySet().iterator().next());
     }
