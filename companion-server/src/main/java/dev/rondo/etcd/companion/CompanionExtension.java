@@ -106,15 +106,11 @@ public final class CompanionExtension
 
   @Override
   public synchronized void beforeAll(ExtensionContext context) {
-    Optional<CompanionCluster> kept = contexts.clusterFor(context.getRequiredTestClass());
     if (classes++ == 0) {
       contexts.closeUnused();
+      Optional<CompanionCluster> kept = contexts.clusterFor(context.getRequiredTestClass());
       isUsedBySpring = kept.isPresent();
       cluster = kept.orElseGet(builder::start);
-    } else if (kept.isPresent() && !kept.get().equals(cluster)) {
-      throw new IllegalStateException(
-          "Spring has cached this class's application context, which is connected to another"
-              + " cluster than the enclosing or parallel test class; use @DirtiesContext");
     }
   }
 

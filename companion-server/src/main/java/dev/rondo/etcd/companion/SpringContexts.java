@@ -15,14 +15,21 @@ final class SpringContexts implements AutoCloseable {
   private final IdentityHashMap<Object, CompanionCluster> kept =
       new IdentityHashMap<>(); // guarded by this
 
-  /** Returns whether the calling thread is creating a test's application context, or a bean. */
+  /**
+   * Returns whether the calling thread is creating a test's application context, or a lazy bean. A
+   * context that the test starts by itself does not count, because Spring does not cache it.
+   */
   static boolean isLoading() {
-    return StackWalker.getInstance().walk(frames -> frames.anyMatch(SpringContexts::isLoading));
-  }
-
-  private static boolean isLoading(StackWalker.StackFrame frame) {
-    return frame.getClassName().startsWith("org.springframework.")
-        && List.of("loadContext", "createBean").contains(frame.getMethodName());
+    List<String> methods =
+        StackWalker.getInstance()
+            .walk(
+                frames ->
+                    frames
+                        .filter(frame -> frame.getClassName().startsWith("org.springframework."))
+                        .map(StackWalker.StackFrame::getMethodName)
+                        .toList());
+    return methods.contains("loadContext")
+        || (methods.contains("createBean") && !methods.contains("refresh"));
   }
 
   /** Keeps {@code cluster} for the context that Spring has cached for {@code test}, if any. */
