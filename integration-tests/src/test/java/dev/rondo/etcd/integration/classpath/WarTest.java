@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.classpath.war.PlainWebApplication;
 import dev.rondo.etcd.integration.classpath.war.TomcatProgram;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.run.FullRun;
@@ -84,7 +84,7 @@ class WarTest {
       }
       """;
 
-  @AutoClose private static final EtcdCluster CLUSTER = EtcdBackend.companion().cluster().start();
+  @AutoClose private static final CompanionCluster CLUSTER = CompanionCluster.builder().start();
 
   @TempDir private Path folder;
 
