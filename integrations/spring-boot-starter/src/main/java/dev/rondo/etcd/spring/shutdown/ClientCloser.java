@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
@@ -38,6 +39,7 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
   private final Set<String> managed = ConcurrentHashMap.newKeySet(); // bean names
   private final Queue<Etcd> clients = new ConcurrentLinkedQueue<>();
   private final Queue<ClosedWithClient> parts = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isArranged = new AtomicBoolean();
   private final LastTasks lastTasks;
 
   public ClientCloser(ConfigurableApplicationContext context) {
@@ -57,7 +59,14 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
     public void onApplicationEvent(ContextClosedEvent event) {
       if (context.equals(event.getApplicationContext())) {
         lastTasks.begin();
+        arrangeOnce();
       }
+    }
+  }
+
+  private void arrangeOnce() {
+    if (isArranged.compareAndSet(false, true)) {
+      new DestructionOrder(context.getBeanFactory()).arrangeAround(CALLBACK, managed);
     }
   }
 
@@ -110,9 +119,7 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
       if (context.isRunning()) { // the application has removed this bean, and keeps running
         close(bean);
       } else if (bean instanceof Etcd client) {
-        if (clients.isEmpty()) { // not on ContextClosedEvent, which a failed startup lacks
-          new DestructionOrder(context.getBeanFactory()).arrangeAround(CALLBACK, managed);
-        }
+        arrangeOnce(); // a failed startup publishes no ContextClosedEvent
         clients.add(client);
       } else {
         parts.add((ClosedWithClient) bean);

@@ -58,8 +58,9 @@ final class DestructionOrder {
   }
 
   /**
-   * Returns the beans that the clients use and that Spring will shut down. The search leaves out
-   * the configuration classes, which may inject many beans that have nothing to do with a client.
+   * Returns the beans that the clients use and that Spring will shut down. The search includes the
+   * configuration class that declares a client, but no other configuration classes, which may
+   * inject many beans that have nothing to do with a client.
    */
   private List<String> resourcesOfClients(List<String> singletons) {
     Set<String> used = new HashSet<>();
@@ -84,6 +85,8 @@ final class DestructionOrder {
     }
     String method = definition.getDestroyMethodName();
     return bean instanceof DisposableBean
+        || Stream.of(beans.getDependenciesForBean(name))
+            .anyMatch(each -> each.startsWith("(inner bean)"))
         || !definition.getExternallyManagedDestroyMethods().isEmpty() // such as @PreDestroy
         || (StringUtils.hasLength(method) && !method.equals(AbstractBeanDefinition.INFER_METHOD))
         || ClassUtils.hasMethod(bean.getClass(), "close")
@@ -92,7 +95,7 @@ final class DestructionOrder {
 
   /** Also matches a {@code FactoryBean} whose product is an executor. */
   private boolean isExecutor(String name) {
-    return beans.containsBean(name) && beans.isTypeMatch(name, Executor.class);
+    return beans.containsLocalBean(name) && beans.isTypeMatch(name, Executor.class);
   }
 
   /** Adds a bean and its direct and indirect dependencies to {@code all}. */
@@ -105,7 +108,9 @@ final class DestructionOrder {
             ? beans.getBeanDefinition(name).getFactoryBeanName()
             : null;
     for (String dependency : beans.getDependenciesForBean(name)) {
-      if (withDeclaringBeans || !dependency.equals(declaringBean)) {
+      if (withDeclaringBeans
+          || beans.getSingleton(name) instanceof Etcd
+          || !dependency.equals(declaringBean)) {
         collect(dependency, withDeclaringBeans, all);
       }
     }

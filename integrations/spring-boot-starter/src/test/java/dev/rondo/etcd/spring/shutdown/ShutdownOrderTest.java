@@ -54,7 +54,6 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
@@ -248,9 +247,11 @@ class ShutdownOrderTest {
     await().until(closed::isDone);
   }
 
-  @Test
-  void aTunnelThatTheClientNeedsOutlivesTheClientAndItsTasks() {
-    ConfigurableApplicationContext context = minimal(SpringExecutor.class, Tunnel.class).run();
+  @ParameterizedTest
+  @ValueSource(classes = {ClientWithTunnelParameter.class, ClientWithTunnelField.class})
+  void aTunnelThatTheClientNeedsOutlivesTheClientAndItsTasks(Class<?> client) {
+    ConfigurableApplicationContext context =
+        minimal(SpringExecutor.class, Tunnel.class, client).run();
     Tunnel tunnel = context.getBean(Tunnel.class);
 
     assertThatTheTaskSurvivesTheClose(context);
@@ -497,22 +498,31 @@ class ShutdownOrderTest {
     }
   }
 
-  static class Tunnel {
+  static class Tunnel implements DisposableBean {
+    @Autowired Task task;
     final TcpProxy proxy = store.newProxy();
     volatile boolean wasClientClosedFirst;
 
-    @Bean
-    DisposableBean tunnelProcess(Task task) {
-      return () -> {
-        wasClientClosedFirst = task.client.join().connection().outageReason().isPresent();
-        proxy.close();
-      };
+    @Override
+    public void destroy() {
+      wasClientClosedFirst = task.client.join().connection().outageReason().isPresent();
+      proxy.close();
     }
+  }
+
+  static class ClientWithTunnelParameter {
+    @Bean
+    Etcd throughTunnel(Tunnel tunnel) {
+      return Etcd.builder().endpoints(tunnel.proxy.authority()).build();
+    }
+  }
+
+  static class ClientWithTunnelField {
+    @Autowired Tunnel tunnel;
 
     @Bean
-    @DependsOn("tunnelProcess")
     Etcd throughTunnel() {
-      return Etcd.builder().endpoints(proxy.authority()).build();
+      return Etcd.builder().endpoints(tunnel.proxy.authority()).build();
     }
   }
 
