@@ -8,6 +8,7 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.classpath.war.PlainWebApplication;
 import dev.rondo.etcd.integration.classpath.war.TomcatProgram;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.run.FullRun;
