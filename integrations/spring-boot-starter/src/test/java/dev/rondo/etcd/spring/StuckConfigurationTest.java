@@ -173,10 +173,7 @@ class StuckConfigurationTest {
   void aChangeWaitsForARefreshThatWouldOverwriteIt(CapturedOutput log) {
     try (Shop shop = Shop.start(shop().sources(CloudRefreshTest.Cloud.class));
         gate) {
-      SlowConfigServer.GATE.set(gate);
-      var operator = new Thread(shop.context().getBean(ContextRefresher.class)::refresh);
-      operator.start();
-      gate.awaitCaller();
+      Thread operator = startBlockedReload(shop);
 
       store.put("shop/limits.max", 5);
 
@@ -193,10 +190,7 @@ class StuckConfigurationTest {
   void aRefreshThatOverlapsTheShutdownEnds() {
     try (Shop shop = Shop.start(shop().sources(CloudRefreshTest.Cloud.class));
         gate) {
-      SlowConfigServer.GATE.set(gate);
-      var operator = new Thread(shop.context().getBean(ContextRefresher.class)::refresh);
-      operator.start();
-      gate.awaitCaller();
+      Thread operator = startBlockedReload(shop);
       store.put("shop/limits.max", 5);
 
       shop.context().publishEvent(new ContextClosedEvent(shop.context()));
@@ -318,6 +312,15 @@ class StuckConfigurationTest {
                       gauge.getTags().get(0).getKey(),
                       gauge.getConventionName(NamingConvention.snakeCase)));
     }
+  }
+
+  /** Starts a refresh, and returns its thread once the refresh is blocked at the gate. */
+  private Thread startBlockedReload(Shop shop) {
+    SlowConfigServer.GATE.set(gate);
+    var operator = new Thread(shop.context().getBean(ContextRefresher.class)::refresh);
+    operator.start();
+    gate.awaitCaller();
+    return operator;
   }
 
   private SpringApplicationBuilder shop() {

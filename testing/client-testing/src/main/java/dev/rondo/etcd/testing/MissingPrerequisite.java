@@ -28,6 +28,14 @@ public final class MissingPrerequisite extends TestAbortedException {
     }
   }
 
+  /** Skips the test unless it may create network namespaces. */
+  public static void assumeRootOnLinux() {
+    if (!System.getProperty("os.name").equals("Linux")
+        || !Command.run("id", "-u").strip().equals("0")) {
+      throw new MissingPrerequisite("root on Linux, for network namespaces");
+    }
+  }
+
   /**
    * Returns {@code found}, which are the arguments of a test.
    *

@@ -3,7 +3,6 @@ package dev.rondo.etcd.spring.discovery;
 import static dev.rondo.etcd.testing.program.OutsideProgram.IP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.JavaProgram;
@@ -31,10 +30,7 @@ class RegisteredAddressTest {
 
   @BeforeEach
   void createMachine() {
-    if (!System.getProperty("os.name").equals("Linux")
-        || !Command.run("id", "-u").strip().equals("0")) {
-      throw new MissingPrerequisite("root on Linux, for network namespaces");
-    }
+    MissingPrerequisite.assumeRootOnLinux();
     IP.run("netns", "add", namespace);
     ip("link set lo up");
   }

@@ -60,10 +60,7 @@ final class PeerNetwork implements AutoCloseable {
   }
 
   private static void requirePrivileges() {
-    if (!System.getProperty("os.name").equals("Linux")
-        || !Command.run("id", "-u").strip().equals("0")) {
-      throw new MissingPrerequisite("root on Linux, for network namespaces");
-    }
+    MissingPrerequisite.assumeRootOnLinux();
     IP.require();
     IPTABLES.require();
   }
