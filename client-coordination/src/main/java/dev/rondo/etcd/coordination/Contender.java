@@ -52,7 +52,7 @@ final class Contender<H extends HeldLock> {
   static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
 
   /**
-   * The most older keys that one transaction reads by name. etcd normally allows 128 operations.
+   * Limits how many older keys one transaction reads by name. etcd normally allows 128 operations.
    */
   private static final int MAX_KEYS_BY_NAME = 64;
 
@@ -212,9 +212,9 @@ final class Contender<H extends HeldLock> {
   }
 
   /**
-   * Replaces the condition that the range is empty, for which etcd would load all foreign keys and
-   * their values while other writes wait. Joining without any check is no alternative: the keys of
-   * callers that are about to give up would make each next caller give up too.
+   * Lists the queue, and joins it only if it has no contender. A condition on the range would make
+   * etcd load all foreign keys and their values while other writes wait. If callers joined without
+   * any check, the keys of failed attempts would make the next attempts fail too.
    */
   private void joinIfListedAsFree(QueueKey own) {
     var unused =
@@ -342,6 +342,9 @@ final class Contender<H extends HeldLock> {
     var unused =
         reading.whenComplete(
             (result, failure) -> {
+              if (outcome.isDone()) {
+                return;
+              }
               if (isByName && failure instanceof EtcdException e && e.code() == Code.TOO_MANY_OPS) {
                 maxKeysByName = 0;
                 check(own);
