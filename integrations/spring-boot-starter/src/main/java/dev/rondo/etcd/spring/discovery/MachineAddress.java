@@ -29,21 +29,25 @@ final class MachineAddress {
     this.context = context;
   }
 
-  /** Returns a loopback address only if the machine has no other address. */
+  /** Returns the best address, which is a loopback address only if no other address qualifies. */
   Optional<InetAddress> find() {
+    return choose().map(MachineAddress::withoutScope);
+  }
+
+  private Optional<InetAddress> choose() {
     Optional<InetAddress> guess =
         Optional.ofNullable(context.getBeanProvider(InetUtils.class).getIfAvailable())
             .map(InetUtils::findFirstNonLoopbackAddress);
-    Optional<InetAddress> usableGuess = guess.filter(address -> !address.isLoopbackAddress());
-    return usableGuess
-        .filter(address -> isInetUtilsConfigured())
-        .or(() -> localAddresses().stream().filter(MachineAddress::isRoutable).findFirst())
-        .or(() -> usableGuess)
-        .or(
-            () ->
-                guess.isPresent() && !isInetUtilsConfigured() ? ofAnyInterface() : Optional.empty())
-        .or(() -> guess)
-        .map(MachineAddress::withoutScope);
+    boolean isLoopback = guess.filter(InetAddress::isLoopbackAddress).isPresent();
+    if (guess.isPresent() && !isLoopback && isInetUtilsConfigured()) {
+      return guess;
+    }
+    Optional<InetAddress> connected =
+        localAddresses().stream().filter(MachineAddress::isRoutable).findFirst();
+    if (connected.isPresent()) {
+      return connected;
+    }
+    return isLoopback && !isInetUtilsConfigured() ? ofAnyInterface().or(() -> guess) : guess;
   }
 
   /** Returns whether the client has had a TCP connection to etcd. */
@@ -77,7 +81,7 @@ final class MachineAddress {
     return !address.isLoopbackAddress() && !address.isLinkLocalAddress();
   }
 
-  /** This is needed on a machine that has only IPv6, and reaches etcd over loopback. */
+  /** Finds an address that {@link InetUtils} overlooks, on a machine that has only IPv6. */
   private static Optional<InetAddress> ofAnyInterface() {
     try {
       for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
