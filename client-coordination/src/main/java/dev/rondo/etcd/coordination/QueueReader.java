@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The <em>first read</em> asks for a limited number of keys with their values, and normally
  * returns the whole queue. If it does not, this class reads the range page by page without values,
- * at the revision of the first read. A range with so many foreign keys that reading their values
- * matters is called <em>crowded</em>.
+ * at the revision of the first read. A range is <em>crowded</em> if its foreign keys are too many
+ * or too large to read with their values.
  */
 final class QueueReader {
   /** The limit of the first read if the range was not crowded when it was last read. */
@@ -190,7 +190,8 @@ final class QueueReader {
   }
 
   /**
-   * Adds the contenders in {@code rest} to {@code queue}, and returns the number of all its keys.
+   * Adds the contenders in {@code rest} to {@code queue}. Returns {@code keysRead} plus the number
+   * of keys in {@code rest}, including foreign keys.
    */
   private CompletableFuture<Integer> readPages(
       KeyRange rest, Revision revision, List<KeyValue> queue, int keysRead) {

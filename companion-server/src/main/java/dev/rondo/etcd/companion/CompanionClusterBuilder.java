@@ -427,7 +427,7 @@ public final class CompanionClusterBuilder {
         disks);
   }
 
-  /** Returns whether two clusters from this builder could not run at the same time. */
+  /** Returns whether a second cluster from this builder would need the same port or directory. */
   boolean hasFixedPortOrDirectory() {
     return dataDir != null
         || (console != null && console.port() != 0)

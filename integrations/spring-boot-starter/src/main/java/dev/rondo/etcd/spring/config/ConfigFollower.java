@@ -42,7 +42,10 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
 
   private volatile @Nullable Code outage; // why the last read failed, or null if it succeeded
 
-  /** The revision that has been applied, but is not yet reported because of listeners and beans. */
+  /**
+   * A revision that has been applied, but is reported as current only after the listeners have been
+   * called and the beans have been refreshed.
+   */
   private @Nullable Revision unannounced; // guarded by this
 
   // These two fields are guarded by the lock of BeanRefresh.exclusively.

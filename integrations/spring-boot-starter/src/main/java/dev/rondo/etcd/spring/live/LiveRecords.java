@@ -19,6 +19,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * Thread-safe.
  */
 public final class LiveRecords {
+  /** The wait for a listener is no longer halved once it has become this short. */
   private static final Duration MIN_WAIT = Duration.ofMillis(50);
 
   private final ConfigurableEnvironment environment;

@@ -20,8 +20,9 @@ import org.springframework.util.StringUtils;
  * time: after it has destroyed the beans that may use a client, and before it destroys the beans
  * that a client needs, such as an SSH tunnel or an embedded server.
  *
- * <p>An executor may be on both sides. It counts as a user of the client, because its tasks may
- * hold locks, whereas the client falls back to its own threads if its executor has shut down.
+ * <p>A client may need an executor whose tasks also use that client. Such an executor is destroyed
+ * first, because its tasks may hold locks, and because the client falls back to its own threads if
+ * its executor has shut down.
  */
 final class DestructionOrder {
   private final ConfigurableListableBeanFactory beans;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A repeatable action that may block, and therefore runs on a thread of its own. The caller waits
- * for the action, so actions normally run one after the other, but it waits for a limited time.
+ * for the action for a limited time, so actions run one after the other unless one of them blocks.
  *
  * <p>Requests that arrive while the action is running are merged into one further run. An action
  * that never returns therefore costs one thread, and delays its callers only once. Thread-safe.
@@ -34,10 +34,10 @@ public final class IsolatedTask {
   }
 
   /**
-   * Has the action run once more, and waits for it. If the action is already running, the time
-   * limit of that earlier request applies.
+   * Requests another run of the action, and waits for that run. If the action is already running,
+   * the time limit of that earlier request applies.
    *
-   * @return whether the caller has waited until the time limit without success
+   * @return true if this call has waited and timed out
    */
   public boolean run(Duration maxWait) {
     Run run = request(maxWait);
