@@ -12,6 +12,8 @@ import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.coordination.mirror.QueueMirror;
+import dev.rondo.etcd.coordination.mirror.Waiter;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.GetOptions;
@@ -41,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The contender joins the lock's queue by putting its own key. It holds the lock as soon as
  * there are fewer older keys than permits. Until then, it waits for older keys to be deleted. With
  * a single permit, it watches only the key directly ahead of its own, so that a release wakes up
- * one contender instead of all of them. If the attempt fails, the contender removes its key again.
+ * one contender instead of all of them. If this client has many contenders for the lock, they wait
+ * on a shared {@link QueueMirror} instead. If the attempt fails, the contender removes its key
+ * again.
  *
  * @param <H> the handle that a successful attempt returns
  */
@@ -78,6 +82,7 @@ final class Contender<H extends HeldLock> {
   private CompletableFuture<?> joined = call; // completes once the latest put has been handled
   private final Set<Bytes> awaited = new LinkedHashSet<>(); // older keys being waited for
   private List<KeyValue> ahead = List.of(); // the older keys when the first wait began
+  private @Nullable QueueMirror mirror; // null unless the contender is exclusive and may wait
   private int maxKeysByName = MAX_KEYS_BY_NAME;
   private boolean isHolding;
 
@@ -123,6 +128,9 @@ final class Contender<H extends HeldLock> {
   }
 
   private void run() {
+    if (role.isExclusive() && timer.mayWait()) {
+      mirror = recipes.mirrors().enter(recipes.prefix(), role.keys());
+    }
     timer.start(this::timeOut);
     var unused = outcome.whenCompleteAsync((holding, failure) -> ended(), recipes.tasks());
     openSession();
@@ -138,10 +146,11 @@ final class Contender<H extends HeldLock> {
   }
 
   private String awaitedKey() {
-    if (awaited.isEmpty() || !timer.timeoutCoversWait()) {
+    Optional<Bytes> older = awaited.stream().findFirst().or(this::holderInMirror);
+    if (older.isEmpty() || !timer.timeoutCoversWait()) {
       return "no response from the cluster. Try again, or use a longer timeout";
     }
-    String line = awaited.iterator().next().utf8().replaceAll("\\R|\\p{Cc}", "?");
+    String line = older.get().utf8().replaceAll("\\R|\\p{Cc}", "?");
     Optional<String> own = recipes.heldLocks().kindHeldAt(recipes.fullRange(role));
     if (own.isPresent()) {
       return "this client itself holds the "
@@ -154,6 +163,10 @@ final class Contender<H extends HeldLock> {
     return "others hold it; waited for "
         + line
         + " to be deleted. Wait longer, or have them release it";
+  }
+
+  private Optional<Bytes> holderInMirror() {
+    return mirror == null || key == null ? Optional.empty() : mirror.holderAheadOf(key.key());
   }
 
   private AsyncKvClient kv() {
@@ -237,7 +250,7 @@ final class Contender<H extends HeldLock> {
 
   /**
    * Joins the queue by putting the contender's key. The transaction also makes the {@linkplain
-   * QueueReader first read} of the queue.
+   * QueueReader first read} of the queue, or only counts the keys if there is a mirror.
    *
    * @param onlyIfFree whether to put the key only if no competing key exists
    */
@@ -249,11 +262,13 @@ final class Contender<H extends HeldLock> {
     if (onlyIfFree) {
       conditions.add(Compare.missing(role.rivals()));
     }
+    QueueMirror shared = onlyIfFree ? null : openMirror();
     CompletableFuture<TxnResult> joining =
         kv().txn(
                 Txn.when(conditions.toArray(Compare[]::new))
                     .then(
-                        Op.get(role.rivals(), reader::limit),
+                        Op.get(
+                            role.rivals(), shared == null ? reader::limit : GetOptions::countOnly),
                         Op.put(own.key(), role.value(), put -> put.lease(own.session().lease())))
                     .orElse(Op.get(role.rivals(), reader::limit), Op.get(own.key())));
     call = joining;
@@ -262,13 +277,47 @@ final class Contender<H extends HeldLock> {
             (result, failure) -> {
               if (failure != null) {
                 notJoined(own, failure, onlyIfFree);
-              } else if (result.succeeded()) {
+              } else if (!result.succeeded()) {
+                conditionFailed(own, result);
+              } else if (shared == null) {
                 own.created(result.header().revision());
                 readOlder(own, result.get(0), result.header().revision());
               } else {
-                conditionFailed(own, result);
+                own.created(result.header().revision());
+                awaitOn(shared, own, result.get(0).count());
               }
             });
+  }
+
+  /** Returns the mirror of the queue, or null if this contender should watch the queue itself. */
+  private @Nullable QueueMirror openMirror() {
+    return mirror != null
+            && !reader.isCrowded()
+            && mirror.tryOpen(QueueReader.source(recipes, role))
+        ? mirror
+        : null;
+  }
+
+  private void awaitOn(QueueMirror shared, QueueKey own, long keysAhead) {
+    if (keysAhead == 0) {
+      holdUnlessEnded(own);
+    } else if (!outcome.isDone()) {
+      timer.beginWait(() -> wakeUp(own));
+      shared.add(
+          new Waiter(
+              own.key(),
+              own.created(),
+              own.session().lease(),
+              keysAhead,
+              () -> holdUnlessEnded(own),
+              () -> wakeUp(own)));
+    }
+  }
+
+  private void holdUnlessEnded(QueueKey own) {
+    if (!outcome.isDone()) {
+      hold(own);
+    }
   }
 
   private void notJoined(QueueKey own, Throwable failure, boolean onlyIfFree) {
@@ -490,9 +539,16 @@ final class Contender<H extends HeldLock> {
    * silent during an outage.
    */
   private void wakeUp(QueueKey own) {
-    watches.close();
+    stopWaiting();
     timer.endWait(this::timeOut);
     check(own);
+  }
+
+  private void stopWaiting() {
+    watches.close();
+    if (mirror != null && key != null) {
+      mirror.remove(key.key());
+    }
   }
 
   private void fail(@Nullable Throwable failure) {
@@ -502,7 +558,10 @@ final class Contender<H extends HeldLock> {
   /** Cleans up after the attempt has succeeded, failed or been cancelled. */
   private void ended() {
     timer.stop();
-    watches.close();
+    stopWaiting();
+    if (mirror != null) {
+      mirror.leave();
+    }
     if (!isHolding && key != null) {
       leave(key);
     } else {

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.coordination.mirror.QueueMirrors;
 import dev.rondo.etcd.coordination.registry.sync.RegistryContext;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
@@ -73,6 +74,7 @@ public final class CoordinationClient {
             tasks,
             connection.executor(),
             new SessionSource(new SharedSessions(connection, tasks), leases, TTL, null),
+            new QueueMirrors(tasks.scheduler()),
             null,
             Bytes.EMPTY);
     return new CoordinationClient(recipes, leases);

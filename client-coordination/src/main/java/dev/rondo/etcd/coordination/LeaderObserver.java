@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -41,7 +42,7 @@ final class LeaderObserver implements WatchListener {
   /** Blocks until the current leader is known, and starts to call {@code listener}. */
   static CacheSubscription start(
       Recipes recipes, QueueRole role, Consumer<Optional<KeyValue>> listener) {
-    QueueReader.Contenders now = QueueReader.read(recipes, role, Integer.MAX_VALUE);
+    Contenders now = QueueReader.read(recipes, role, Integer.MAX_VALUE);
     var observer = new LeaderObserver(role, now.revision(), listener);
     observer.put(now.keys());
     var callbacks = new SerialExecutor(recipes.callbacks());

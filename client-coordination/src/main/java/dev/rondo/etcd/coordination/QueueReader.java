@@ -8,8 +8,11 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.coordination.mirror.QueueSource;
+import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.coordination.shared.ForeignKeys.Finding;
+import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
@@ -49,9 +52,6 @@ final class QueueReader {
    * How often a reader asks for less after a response was too large. The last pages have 8 keys.
    */
   private static final int MAX_OVERFLOWS = 4;
-
-  /** The contenders at one revision, oldest first. */
-  record Contenders(List<KeyValue> keys, Revision revision) {}
 
   private final Recipes recipes;
   private final QueueRole role;
@@ -102,6 +102,15 @@ final class QueueReader {
         }
       }
     }
+  }
+
+  /** Returns what a mirror of the queue of {@code role} needs. */
+  static QueueSource source(Recipes recipes, QueueRole role) {
+    AsyncKvClient kv = recipes.background();
+    return new QueueSource(
+        kv,
+        () -> new QueueReader(recipes, role, role.keys(), kv::get).readAll(0),
+        role::isContender);
   }
 
   /** Makes the first read, and {@linkplain #complete completes} it. */

@@ -101,6 +101,11 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
     return Long.toString(lease.value(), 16);
   }
 
+  /** Returns whether the contender has to wait for all older contenders. */
+  boolean isExclusive() {
+    return permits == 1 && !isReader;
+  }
+
   /** Returns the key range that contains the keys of all contenders. */
   KeyRange keys() {
     return KeyRange.prefix(name + "/");
@@ -120,16 +125,20 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
    * for them could block the queue forever.
    */
   List<KeyValue> queue(Collection<KeyValue> found) {
-    int start = Bytes.utf8(name + "/").size();
     return found.stream()
-        .filter(kv -> isOfContender(kv.key().from(start).utf8(), kv.lease()))
+        .filter(this::isContender)
         .sorted(Comparator.comparing(KeyValue::createRevision))
         .toList();
   }
 
   /** Returns whether a key under {@code name/} could be a contender's, given a matching lease. */
   boolean mayBeContender(Bytes key) {
-    return OWNER.matcher(key.from(Bytes.utf8(name + "/").size()).utf8()).matches();
+    return OWNER.matcher(owner(key)).matches();
+  }
+
+  /** Returns the part of a key after {@code name/}. */
+  private String owner(Bytes key) {
+    return key.from(Bytes.utf8(name).size() + 1).utf8();
   }
 
   /** Returns the contenders in a {@link #queue} that currently hold the lock, oldest first. */
@@ -155,12 +164,12 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
   }
 
   /**
-   * Returns whether a key has the form of a contender's key: directly under {@code name/}, and
+   * Returns whether a key under {@code name/} is a contender's key: directly under that prefix, and
    * named after the lease that it is attached to.
-   *
-   * @param owner the part of the key after {@code name/}
    */
-  private static boolean isOfContender(String owner, LeaseId lease) {
+  boolean isContender(KeyValue kv) {
+    String owner = owner(kv.key());
+    LeaseId lease = kv.lease();
     String id = hex(lease);
     return !lease.isNone()
         && (owner.startsWith(id) || owner.startsWith(READER + id))

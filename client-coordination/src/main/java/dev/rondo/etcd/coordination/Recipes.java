@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.observer.CallStart;
+import dev.rondo.etcd.coordination.mirror.QueueMirrors;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.coordination.shared.HeldLocks;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     application code
  * @param callbacks the executor for application code, such as listeners
  * @param sessions provides the current session and the TTL
+ * @param mirrors the local copies of the queues in which this client has many contenders
  * @param holderName appended to each contender's key; null if the application has set none
  * @param prefix the namespace of {@code kv} and {@code background}
  */
@@ -46,6 +48,7 @@ record Recipes(
     TaskLoop tasks,
     Executor callbacks,
     SessionSource sessions,
+    QueueMirrors mirrors,
     @Nullable String holderName,
     Bytes prefix) {
   Scheduler scheduler() {
@@ -123,17 +126,20 @@ record Recipes(
         tasks,
         callbacks,
         sessions,
+        mirrors,
         holderName,
         this.prefix.append(prefix));
   }
 
   /** Returns a copy that gets its sessions from {@code others}. */
   Recipes with(SessionSource others) {
-    return new Recipes(connection, kv, background, tasks, callbacks, others, holderName, prefix);
+    return new Recipes(
+        connection, kv, background, tasks, callbacks, others, mirrors, holderName, prefix);
   }
 
   Recipes withHolderName(String name) {
-    return new Recipes(connection, kv, background, tasks, callbacks, sessions, name, prefix);
+    return new Recipes(
+        connection, kv, background, tasks, callbacks, sessions, mirrors, name, prefix);
   }
 
   /**
@@ -150,7 +156,7 @@ record Recipes(
                     .waitForReady(settings.isWaitForReady())
                     .exactlyOnce(settings.isExactlyOnce()));
     return new Recipes(
-        connection, changed, own, tasks, changed.executor(), sessions, holderName, prefix);
+        connection, changed, own, tasks, changed.executor(), sessions, mirrors, holderName, prefix);
   }
 
   /**

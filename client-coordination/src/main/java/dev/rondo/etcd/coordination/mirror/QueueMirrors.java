@@ -1,0 +1,36 @@
+package dev.rondo.etcd.coordination.mirror;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Holds one {@link QueueMirror} for each lock that the contenders of a client are trying to
+ * acquire. Confined to the client's task loop.
+ */
+public final class QueueMirrors {
+  /** Includes the namespace separately, because a mirror stores its keys without the namespace. */
+  private record QueueId(Bytes namespace, KeyRange keys) {}
+
+  private final Scheduler scheduler;
+  private final Map<QueueId, QueueMirror> mirrors = new HashMap<>();
+
+  public QueueMirrors(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Counts a new contender for the queue {@code keys}, and returns the queue's mirror. The
+   * contender must call {@link QueueMirror#leave} once its attempt has ended.
+   */
+  public QueueMirror enter(Bytes namespace, KeyRange keys) {
+    QueueMirror mirror =
+        mirrors.computeIfAbsent(
+            new QueueId(namespace, keys),
+            id -> new QueueMirror(scheduler, keys, () -> mirrors.remove(id)));
+    mirror.enter();
+    return mirror;
+  }
+}

@@ -1,0 +1,291 @@
+package dev.rondo.etcd.coordination;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.simulation.member.ConsensusModel;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests on simulated time the contenders of one client that wait on a mirror of the queue. */
+class ManyContendersTest extends TwoProcesses {
+  private final RequestCounter transactions = RequestCounter.ofCalls(KVGrpc.getTxnMethod());
+  private final EventDropper dropper = new EventDropper();
+  private final CoordinationClient busy =
+      CoordinationClient.over(
+          cluster.connect(
+              cluster.newProcess(),
+              Connection.builder()
+                  .grpc(
+                      GrpcTuning.builder()
+                          .interceptor(transactions)
+                          .interceptor(dropper)
+                          .build())));
+
+  @Test
+  void theLockChangesHandsInOrderWithoutARead() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(20);
+    assertThat(watchedKeys()).containsOnlyOnce("a/").hasSize(2); // the other is the holder's
+    transactions.reset();
+
+    held.close();
+
+    assertServedInOrder(waiting);
+    assertThat(transactions.count()).isZero();
+    assertThat(watchedKeys()).isEmpty();
+  }
+
+  @Test
+  void readersAndOtherClientsKeepTheirPlacesInTheQueue() {
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(5);
+    for (int i = 0; i < 3; i++) {
+      waiting.add(queueFor(second.lock("a")));
+      waiting.add(queueFor(busy.lock("a")));
+      waiting.add(queueFor(busy.readLock("a")));
+      waiting.add(queueFor(busy.lock("a")));
+    }
+
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aCancelledWaiterDoesNotHandOverWhileTheLockIsHeld() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+
+    waiting.remove(0).cancel(true);
+    cluster.advance(TTL);
+
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    held.close();
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aWaiterWhoseKeyIsDeletedTogetherWithTheHoldersKeyFails() {
+    second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+
+    kv.delete(KeyRange.prefix("a/"));
+    cluster.advance(MOMENT);
+
+    assertThat(waiting).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void aLostWatchEventDoesNotLetAWaiterPassAnotherClient() {
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+    dropper.isDropping = true;
+    waiting.add(queueFor(second.lock("a")));
+    dropper.isDropping = false;
+
+    waiting.add(queueFor(busy.lock("a")));
+
+    assertThat(dropper.dropped).isOne();
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aForeignKeyDoesNotBlockTheWaiters() {
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+
+    kv.put("a/note", "");
+    waiting.add(queueFor(busy.lock("a")));
+
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aClientWithASmallShareOfTheQueueIsNotWokenByEveryRelease() {
+    Stream.generate(() -> second.readLock("a")).limit(40).forEach(lock -> lock.acquire(FOREVER));
+
+    queueTogether(4);
+
+    assertThat(watchedKeys()).doesNotContain("a/");
+  }
+
+  @Test
+  void waitersKeepTheirMirrorWhenItsMemberDies() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+
+    cluster.members().stream()
+        .filter(member -> member.watchedKeys().contains("a/"))
+        .forEach(SimulatedMember::kill);
+    cluster.advance(ofSeconds(4));
+
+    assertThat(watchedKeys()).containsOnlyOnce("a/");
+    held.close();
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void waitersFailIfARestoreHasRemovedTheirKeys() {
+    second.lock("a").acquire(FOREVER);
+    busy.lock("b").acquire(FOREVER); // puts the session's lease into the backup
+    ConsensusModel.Backup backup = cluster.consensus().backup();
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+
+    cluster.restore(backup);
+    cluster.advance(ofSeconds(5));
+
+    assertThat(waiting).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void aTimeoutNamesTheHolderAndAnExpiredWaitReturnsEmpty() {
+    second.withHolderName("holder").lock("a").acquire(FOREVER);
+    queueTogether(6);
+
+    Optional<HeldLock> tried = busy.lock("a").tryAcquire(ofSeconds(1));
+
+    assertThat(tried).isEmpty();
+    assertThatThrownBy(() -> busy.lock("a").acquire(ofSeconds(1)))
+        .hasMessageContainingAll("others hold it", "@holder");
+    cluster.advance(MOMENT);
+    assertThat(queue()).hasSize(7);
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, 20);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void contendersThatGiveUpAtRandomNeverOverlapOrBlockTheQueue(int seed) {
+    Random random = new Random(seed);
+    List<CompletableFuture<HeldLock>> attempts = queueTogether(8);
+    List<HeldLock> holders = new ArrayList<>();
+    attempts.forEach(attempt -> attempt.thenAccept(holders::add));
+
+    for (int step = 0; step < 600; step++) {
+      switch (random.nextInt(8)) {
+        case 0 -> attempts.get(attempts.size() - 1 - random.nextInt(8)).cancel(true);
+        case 1, 2 -> holders.forEach(HeldLock::closeAsync);
+        case 3, 4, 5 -> {
+          Lock lock = (random.nextInt(4) == 0 ? second : busy).lock("a");
+          attempts.add(lock.acquireAsync(ofMillis(1 + random.nextInt(400))));
+          var unused = attempts.get(attempts.size() - 1).thenAccept(holders::add);
+        }
+        default -> breakOrHealAFollower(random);
+      }
+      cluster.advance(ofMillis(random.nextInt(8)));
+      assertThat(holders).filteredOn(HeldLock::isHeld).hasSizeLessThan(2);
+    }
+    cluster.members().forEach(SimulatedMember::heal);
+    for (int i = 0; i < 50; i++) {
+      holders.forEach(HeldLock::closeAsync);
+      cluster.advance(MOMENT);
+    }
+
+    assertThat(holders).hasSizeGreaterThan(10).extracting(HeldLock::token).isSorted();
+    assertThat(attempts).allMatch(CompletableFuture::isDone);
+    assertThat(queue()).isEmpty();
+  }
+
+  private void breakOrHealAFollower(Random random) {
+    SimulatedMember follower = cluster.followers().get(0);
+    switch (random.nextInt(20)) {
+      case 0 -> follower.kill();
+      case 1 -> follower.lag(ofMillis(100));
+      case 2, 3, 4, 5 -> follower.heal();
+      default -> {}
+    }
+  }
+
+  /** Starts attempts at the same moment, so that the client opens a mirror. */
+  private List<CompletableFuture<HeldLock>> queueTogether(int count) {
+    List<CompletableFuture<HeldLock>> attempts = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      attempts.add(busy.lock("a").acquireAsync(FOREVER));
+    }
+    cluster.advance(ofSeconds(1));
+    return attempts;
+  }
+
+  /** Releases one holder after the other, and checks that only the oldest key's contender holds. */
+  private void assertServedInOrder(List<CompletableFuture<HeldLock>> attempts) {
+    List<CompletableFuture<HeldLock>> waiting = new ArrayList<>(attempts);
+    cluster.advance(ofMillis(20));
+    while (!waiting.isEmpty()) {
+      cluster.runUntil("a holder", () -> waiting.stream().anyMatch(CompletableFuture::isDone));
+      long oldest = queue().get(0).createRevision().value();
+      List<CompletableFuture<HeldLock>> holding =
+          waiting.stream().filter(CompletableFuture::isDone).toList();
+      assertThat(holding).extracting(held -> held.join().token()).containsExactly(oldest);
+      waiting.removeAll(holding);
+      holding.get(0).join().close();
+    }
+    cluster.advance(MOMENT);
+  }
+
+  private List<KeyValue> queue() {
+    return kv.get(KeyRange.prefix("a/")).kvs().stream()
+        .filter(key -> !key.lease().isNone())
+        .sorted(Comparator.comparing(KeyValue::createRevision))
+        .toList();
+  }
+
+  private List<String> watchedKeys() {
+    return cluster.members().stream().flatMap(member -> member.watchedKeys().stream()).toList();
+  }
+
+  /** Imitates a proxy that loses watch events. */
+  private static final class EventDropper implements ClientInterceptor {
+    boolean isDropping;
+    int dropped;
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onMessage(R message) {
+                  if (isDropping
+                      && message instanceof WatchResponse events
+                      && events.getEventsCount() > 0) {
+                    dropped++;
+                    request(1);
+                  } else {
+                    super.onMessage(message);
+                  }
+                }
+              },
+              headers);
+        }
+      };
+    }
+  }
+}
