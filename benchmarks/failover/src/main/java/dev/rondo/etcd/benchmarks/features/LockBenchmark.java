@@ -6,6 +6,8 @@ import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
+import dev.rondo.etcd.benchmarks.TurnSettings;
+import dev.rondo.etcd.benchmarks.locks.LockWorker;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
@@ -21,17 +23,23 @@ public final class LockBenchmark {
   private static final String USAGE =
       """
       options:
-        --rounds=7           how often each row is measured
-        --round-millis=2000  how long each turn lasts
+        --contenders=1,10,100  how many threads contend for the lock in each row
+        --own-clients          gives each thread a client of its own, instead of one client for all
+        --rounds=7             how often each row is measured
+        --round-millis=2000    how long each turn lasts
       """;
 
-  private static final List<Integer> CONTENDERS = List.of(1, 10, 100);
+  private static final String RONDO_PROGRAM = "rondo.RondoLocks";
 
+  private List<Integer> contenderCounts = List.of(1, 10, 100);
+  private boolean hasOwnClients;
   private int rounds = 7;
   private int millis = 2_000;
 
   LockBenchmark(List<String> options) {
     new OptionParser(USAGE)
+        .on("--contenders", option -> contenderCounts = option.numbers())
+        .flag("--own-clients", () -> hasOwnClients = true)
         .on("--rounds", option -> rounds = option.number())
         .on("--round-millis", option -> millis = option.number())
         .parse(options);
@@ -46,9 +54,12 @@ public final class LockBenchmark {
   }
 
   private static List<Contestant> contestants(Path folder) throws IOException {
-    return List.of(
-        Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoLocks"),
-        Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdLocks"));
+    return Contestant.withEarlierLibrary(
+        folder,
+        RONDO_PROGRAM,
+        List.of(
+            Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", RONDO_PROGRAM),
+            Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdLocks")));
   }
 
   /** Returns the table in Markdown. */
@@ -57,13 +68,16 @@ public final class LockBenchmark {
     List<Child> children = new ArrayList<>();
     try (EtcdCluster cluster = backend.cluster().members(3).start()) {
       for (Contestant client : clients) {
-        Child child = Child.start(client, List.of(), String.join(",", cluster.endpoints()));
+        List<String> flags = List.of("-D" + LockWorker.OWN_CLIENTS + "=" + hasOwnClients);
+        Child child = Child.start(client, flags, String.join(",", cluster.endpoints()));
         children.add(child);
         child.answer(); // wait until it is ready
       }
       var table =
-          new MarkdownTable(List.of("contenders", "client"), List.of("time for each holder"));
-      for (int contenders : CONTENDERS) {
+          new MarkdownTable(
+              List.of("contenders", "client"),
+              List.of("time for each holder", "heap for each contender"));
+      for (int contenders : contenderCounts) {
         measure(children, contenders, table);
       }
       return table.under(
@@ -77,19 +91,22 @@ public final class LockBenchmark {
   private void measure(List<Child> children, int contenders, MarkdownTable table)
       throws IOException {
     double[][] times = new double[children.size()][rounds];
+    double[][] heaps = new double[children.size()][rounds];
     for (int round = -1; round < rounds; round++) { // the first one warms up
-      for (int i = 0; i < children.size(); i++) {
-        long start = System.nanoTime();
-        String count = children.get(i).ask("lock-" + i + " " + contenders + " " + millis);
+      for (Child child : TurnSettings.order(children, round + 1)) {
+        int i = children.indexOf(child);
+        String[] figures = child.ask("lock-" + i + " " + contenders + " " + millis).split(" ", -1);
         if (round >= 0) {
-          times[i][round] = (System.nanoTime() - start) / 1e6 / Integer.parseInt(count);
+          times[i][round] = Double.parseDouble(figures[0]) / 1e6;
+          heaps[i][round] = Double.parseDouble(figures[1]) / 1e3;
         }
       }
     }
     for (int i = 0; i < children.size(); i++) {
       table.row(
           List.of(contenders, children.get(i).contestant().name()),
-          List.of(Spread.of(times[i]).cell("%.1f", " ms")));
+          List.of(
+              Spread.of(times[i]).cell("%.1f", " ms"), Spread.of(heaps[i]).cell("%.0f", " kB")));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.benchmarks.watches;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.rondo.etcd.benchmarks.LiveHeap;
 import dev.rondo.etcd.benchmarks.Worker;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -53,21 +54,13 @@ public final class WatchWorker implements Worker.Service {
   private String create(int count) throws Exception {
     // Creates one watch before, so that memory that a client needs only once does not count.
     target.open(WatchKeys.IDLE + "first/", 1, (events, bytes) -> {});
-    long before = heap();
+    long before = LiveHeap.bytes();
     long start = System.nanoTime();
     target.open(WatchKeys.IDLE, count, (events, bytes) -> {});
     long nanos = System.nanoTime() - start;
-    long each = (heap() - before) / count;
+    long each = (LiveHeap.bytes() - before) / count;
     target.close();
     return nanos / 1_000_000 + " " + each;
-  }
-
-  private static long heap() throws InterruptedException {
-    for (int i = 0; i < 3; i++) {
-      System.gc();
-      Thread.sleep(100); // gives time to threads that clean up after a collection
-    }
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
   private String hear(String prefix, int count, long warmUpMillis, long millis) throws Exception {
