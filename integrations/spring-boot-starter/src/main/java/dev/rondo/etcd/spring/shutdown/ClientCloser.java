@@ -33,6 +33,7 @@ import org.springframework.context.event.ContextClosedEvent;
  */
 public final class ClientCloser implements BeanFactoryPostProcessor {
   private static final String CALLBACK = "etcdClientShutdown";
+  private static final String ARRANGE_CALLBACK = "etcdDestructionOrder";
   private static final String CLOSE = "close";
 
   private final ConfigurableApplicationContext context;
@@ -59,7 +60,10 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
     public void onApplicationEvent(ContextClosedEvent event) {
       if (context.equals(event.getApplicationContext())) {
         lastTasks.begin();
-        arrangeOnce();
+        // Listeners and lifecycle beans may still create clients, so arrange the order as late as
+        // possible. Spring runs this callback before it destroys any bean that exists by now.
+        ((DefaultSingletonBeanRegistry) context.getBeanFactory())
+            .registerDisposableBean(ARRANGE_CALLBACK, ClientCloser.this::arrangeOnce);
       }
     }
   }
@@ -119,7 +123,9 @@ public final class ClientCloser implements BeanFactoryPostProcessor {
       if (context.isRunning()) { // the application has removed this bean, and keeps running
         close(bean);
       } else if (bean instanceof Etcd client) {
-        arrangeOnce(); // a failed startup publishes no ContextClosedEvent
+        // The order is not arranged yet if this client was created after the ContextClosedEvent,
+        // or if startup has failed, which publishes no such event.
+        arrangeOnce();
         clients.add(client);
       } else {
         parts.add((ClosedWithClient) bean);

@@ -53,7 +53,9 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
@@ -256,6 +258,19 @@ class ShutdownOrderTest {
 
     assertThatTheTaskSurvivesTheClose(context);
 
+    assertThat(tunnel.wasClientClosedFirst).isTrue();
+  }
+
+  @Test
+  void aClientThatIsCreatedDuringShutdownIsClosedAfterOtherBeansAndBeforeItsTunnel() {
+    ConfigurableApplicationContext context =
+        minimal(LastWords.class, Tunnel.class, OwnClient.class, ClientCreatedOnStop.class).run();
+    Tunnel tunnel = context.getBean(Tunnel.class);
+    assertThat(context.getBeanFactory().containsSingleton("late")).isFalse();
+
+    context.close();
+
+    assertThat(store.kv().get("goodbye")).isPresent();
     assertThat(tunnel.wasClientClosedFirst).isTrue();
   }
 
@@ -523,6 +538,32 @@ class ShutdownOrderTest {
     @Bean
     Etcd throughTunnel() {
       return Etcd.builder().endpoints(tunnel.proxy.authority()).build();
+    }
+  }
+
+  static class ClientCreatedOnStop {
+    @Bean
+    @Lazy
+    Etcd late(Tunnel tunnel) {
+      return Etcd.builder().endpoints(tunnel.proxy.authority()).build();
+    }
+
+    @Bean
+    Lifecycle createsClient(Task task, ConfigurableApplicationContext context) {
+      return new Lifecycle() {
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+          task.client.complete(context.getBean("late", Etcd.class));
+        }
+
+        @Override
+        public boolean isRunning() {
+          return !task.client.isDone();
+        }
+      };
     }
   }
 
