@@ -165,7 +165,11 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
    * Cancels the timer that {@link #startDeadline} has set, for when the caller has stopped waiting.
    */
   public final void stopDeadline() {
-    Timer.stop(deadline);
+    Timer running = deadline;
+    if (running != null) {
+      running.cancel();
+      deadline = null; // the caller may keep this future for a long time
+    }
   }
 
   /**

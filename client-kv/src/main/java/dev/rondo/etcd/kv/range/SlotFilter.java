@@ -44,6 +44,11 @@ public final class SlotFilter {
     }
   }
 
+  /** Returns whether the range contains slots that must be hidden. */
+  public boolean hidesKeys() {
+    return slots != null;
+  }
+
   /** Returns {@code items} without those whose keys are hidden slots. */
   public <T> List<T> keep(List<T> items, Function<T, Bytes> key) {
     KeyRange hole = slots;

@@ -37,6 +37,11 @@ public abstract class StatusRegistry<T, S> {
 
   /** Returns the statuses of the entries, in the order in which the entries were added. */
   public final List<S> list() {
-    return new ArrayList<>(entries).stream().map(status).flatMap(Optional::stream).toList();
+    return entries().stream().map(status).flatMap(Optional::stream).toList();
+  }
+
+  /** Returns a copy of the entries, in the order in which they were added. */
+  public final List<T> entries() {
+    return new ArrayList<>(entries);
   }
 }

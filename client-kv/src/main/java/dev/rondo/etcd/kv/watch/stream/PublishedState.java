@@ -1,6 +1,5 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
@@ -8,14 +7,13 @@ import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.kv.watch.WatchStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * The {@link WatchState} of a watch as the application sees it, and the listeners for its changes.
@@ -33,24 +31,20 @@ final class PublishedState {
    */
   private record StateSince(WatchState state, long since, long inactiveSince) {}
 
-  private final LongSupplier clock;
-  private final KeyRange keys; // including the namespace prefix
   private final WatchDelivery delivery;
-  private final List<Consumer<WatchState>> listeners = new CopyOnWriteArrayList<>();
+  private volatile List<Consumer<WatchState>> listeners = List.of(); // written under this lock
   private volatile StateSince current;
   private volatile ResponseHeader firstHeader = ResponseHeader.NONE;
 
-  PublishedState(LongSupplier clock, KeyRange keys, WatchDelivery delivery) {
-    this.clock = clock;
-    this.keys = keys;
+  PublishedState(WatchDelivery delivery) {
     this.delivery = delivery;
-    this.current = new StateSince(WatchState.STARTING, clock.getAsLong(), clock.getAsLong());
+    this.current = new StateSince(WatchState.STARTING, delivery.now(), delivery.now());
   }
 
   /** Sets the state, and notifies all listeners if it has changed. */
   void set(WatchState next) {
     if (current.state() != next) {
-      long now = clock.getAsLong();
+      long now = delivery.now();
       long inactiveSince = current.state() == WatchState.ACTIVE ? now : current.inactiveSince();
       current = new StateSince(next, now, inactiveSince);
       listeners.forEach(listener -> listener.accept(next));
@@ -81,7 +75,7 @@ final class PublishedState {
     WatchBuffer.Backlog backlog = delivery.buffer().backlog();
     return Optional.of(
         new WatchStatus(
-            keys,
+            delivery.keys(),
             known.state(),
             delivery.buffer().consumed(),
             backlog.events(),
@@ -105,7 +99,7 @@ final class PublishedState {
   }
 
   private Duration timeSince(long then) {
-    return Duration.ofNanos(Math.max(0, clock.getAsLong() - then));
+    return Duration.ofNanos(Math.max(0, delivery.now() - then));
   }
 
   /** Adds a state listener. It is called on {@code executor}, for one state change at a time. */
@@ -121,12 +115,19 @@ final class PublishedState {
                     listener.accept(state);
                   }
                 });
-    listeners.add(queued);
+    changeListeners(all -> all.add(queued));
     return new NamedSubscription(
         "state changes",
         () -> {
           isClosed.set(true);
-          listeners.remove(queued);
+          changeListeners(all -> all.remove(queued));
         });
+  }
+
+  /** Replaces the list, because an empty {@code CopyOnWriteArrayList} takes 56 B in each watch. */
+  private synchronized void changeListeners(Consumer<List<Consumer<WatchState>>> change) {
+    List<Consumer<WatchState>> copy = new ArrayList<>(listeners);
+    change.accept(copy);
+    listeners = List.copyOf(copy);
   }
 }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * it through a {@link WatchHandle}. Only tasks of the {@link WatchManager} move the watch from one
  * {@link WatchPhase} to another.
  */
-final class ResumableWatch {
+final class ResumableWatch implements WatchBuffer.Owner {
   private static final Logger log = LoggerFactory.getLogger(ResumableWatch.class);
 
   private final WatchManager manager;
@@ -61,15 +61,13 @@ final class ResumableWatch {
     this.manager = manager;
     this.range = range;
     this.options = options;
-    Runnable roomAvailable = () -> manager.tasks().execute(this::roomAvailable);
     this.freshness = new WatchFreshness(manager.now());
     this.delivery =
-        new WatchDelivery(
-            options, listener, calls, range.keys(), freshness::currentAt, roomAvailable);
+        new WatchDelivery(new WatchBuffer(options, this), listener, calls, range.keys());
     this.keepsTrying = delivery.keepsTrying();
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
-    this.state = new PublishedState(manager::now, range.keys(), delivery);
+    this.state = new PublishedState(delivery);
     this.next = options.startRevision().value();
     this.epoch = calls.history().latest().epoch();
     if (next > 0) {
@@ -182,7 +180,7 @@ final class ResumableWatch {
     if (changes.isEmpty() || delivery.isClosed()) {
       return !delivery.isClosed();
     }
-    List<WatchEvent.Change> wanted = range.slotFilter().keep(changes, WatchEvent.Change::key);
+    List<WatchEvent.Change> wanted = range.withoutSlots(changes);
     int taken = wanted.isEmpty() ? 0 : delivery.buffer().offer(wanted, header);
     if (taken > 0) {
       advanceTo(wanted.get(taken - 1).revision());
@@ -203,7 +201,27 @@ final class ResumableWatch {
     freshness.advancedTo(next, manager.now());
   }
 
-  private void roomAvailable() {
+  @Override
+  public long nanoTime() {
+    return manager.now();
+  }
+
+  @Override
+  public long receivedUntil() {
+    return freshness.currentAt();
+  }
+
+  @Override
+  public void onBatchAdded() {
+    delivery.batchAdded();
+  }
+
+  @Override
+  public void onRoomAvailable() {
+    manager.tasks().execute(this::useRoom);
+  }
+
+  private void useRoom() {
     if (phase instanceof Parked) {
       manager.assign(this);
     } else if (phase instanceof Resyncing resyncing) {

@@ -51,7 +51,7 @@ final class Resync {
     this.isRestored = isRestored;
     this.rest = watch.range().names();
     this.backoff = new Backoff(manager.calls().scheduler());
-    Duration ofCalls = watch.range().reader().calls().settings().timeout();
+    Duration ofCalls = watch.range().calls().settings().timeout();
     this.timeout = new GrowingTimeout(ofCalls, Durations.max(ofCalls, LONG_TIMEOUT));
     this.size = PageSize.first(watch.options().bufferEvents());
   }

@@ -9,7 +9,6 @@ import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Joins the events that one watch receives on one stream into complete revisions, because etcd may
@@ -18,7 +17,7 @@ import java.util.function.Function;
  */
 final class RevisionAssembler {
   private final ResumableWatch watch;
-  private final Function<String, EtcdException> malformed;
+  private final WatchStream stream;
 
   /**
    * Events up to and including this revision are dropped. It is the revision in the create response
@@ -28,19 +27,17 @@ final class RevisionAssembler {
    */
   private final long skipped;
 
-  private List<WatchEvent.Change> pending = new ArrayList<>(); // of an incomplete revision
+  private List<WatchEvent.Change> pending = List.of(); // of an incomplete revision
 
   /**
    * Creates an assembler. Must be called before {@link ResumableWatch#created}, which sets the next
    * revision of a watch that has no start revision.
    *
    * @param createdAt the store's revision in the create response
-   * @param malformed creates an exception from a description of the server's protocol violation
    */
-  RevisionAssembler(
-      ResumableWatch watch, Revision createdAt, Function<String, EtcdException> malformed) {
+  RevisionAssembler(ResumableWatch watch, WatchStream stream, Revision createdAt) {
     this.watch = watch;
-    this.malformed = malformed;
+    this.stream = stream;
     this.skipped = watch.next() == 0 ? createdAt.value() : -1;
   }
 
@@ -51,6 +48,10 @@ final class RevisionAssembler {
    */
   void accept(WatchResponse response) {
     long last = pending.isEmpty() ? watch.next() : lastPending().value();
+    int maxEvents = watch.options().bufferEvents();
+    if (pending.isEmpty()) {
+      pending = new ArrayList<>(Math.min(response.getEventsCount(), maxEvents));
+    }
     for (Event event : response.getEventsList()) {
       WatchEvent.Change change = WatchedRange.change(watch.range().namespace(), event);
       long revision = change.revision().value();
@@ -58,16 +59,17 @@ final class RevisionAssembler {
         continue;
       }
       if (revision < last) {
-        throw malformed.apply(
+        throw stream.malformed(
             "the server sent an event out of order: expected revision "
                 + last
                 + " or later, but got "
                 + change.revision());
       }
-      if (revision > last
-          && pending.size() >= watch.options().bufferEvents()
-          && !pass(response, false)) {
-        return;
+      if (revision > last && pending.size() >= maxEvents) {
+        if (!pass(response, false)) {
+          return;
+        }
+        pending = new ArrayList<>();
       }
       last = revision;
       pending.add(change);
@@ -104,6 +106,10 @@ final class RevisionAssembler {
       while (end > 0 && all.get(end - 1).revision().equals(last)) {
         end--;
       }
+    }
+    if (end == all.size()) {
+      pending = List.of();
+      return all;
     }
     pending = new ArrayList<>(all.subList(end, all.size()));
     return all.subList(0, end);

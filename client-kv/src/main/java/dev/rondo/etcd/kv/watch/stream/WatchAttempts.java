@@ -16,6 +16,7 @@ import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,24 +37,59 @@ final class WatchAttempts {
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(2);
 
+  /** The limits and backoffs for the attempts since a server last created the watch. */
+  private record Retries(TokenRenewals tokenRenewals, GrowingTimeout timeout, Backoff restarts) {}
+
   private final Calls calls;
-  private final OperationFuture<Watch> caller;
   private final Watch handle; // the result of the caller's future
-  private boolean isHandedOut;
+  private volatile @Nullable OperationFuture<Watch> caller; // null once it has got the watch
   private volatile boolean wasCreated; // read by any thread
-  private @Nullable EtcdException lastFailure;
 
   // The following fields are reset whenever a server creates the watch.
-  private final TokenRenewals tokenRenewals = new TokenRenewals();
-  private final GrowingTimeout timeout = new GrowingTimeout(TIMEOUT, MAX_TIMEOUT);
-  private final Backoff restartBackoff;
+  private @Nullable EtcdException lastFailure;
+  private @Nullable Retries retries; // null until it is needed
   private volatile @Nullable EtcdException loadFailure;
 
-  WatchAttempts(Calls calls, OperationFuture<Watch> caller, Watch handle) {
+  WatchAttempts(Calls calls, Watch handle) {
     this.calls = calls;
-    this.caller = caller;
     this.handle = handle;
-    this.restartBackoff = new Backoff(calls.scheduler(), MAX_RESTART_DELAY);
+    this.caller =
+        new OperationFuture<>(
+            Rpcs.Watch.STREAM.operation(),
+            WriteOutcome.NOT_APPLIED,
+            calls.scheduler(),
+            calls.completion());
+  }
+
+  private Retries retries() {
+    if (retries == null) {
+      retries =
+          new Retries(
+              new TokenRenewals(),
+              new GrowingTimeout(TIMEOUT, MAX_TIMEOUT),
+              new Backoff(calls.scheduler(), MAX_RESTART_DELAY));
+    }
+    return retries;
+  }
+
+  /**
+   * Returns the future for the caller that starts the watch. Must be called before the watch is
+   * started.
+   */
+  OperationFuture<Watch> callersFuture() {
+    return Objects.requireNonNull(caller);
+  }
+
+  private void withCaller(Consumer<OperationFuture<Watch>> action) {
+    OperationFuture<Watch> waiting = caller;
+    if (waiting != null) {
+      action.accept(waiting);
+    }
+  }
+
+  /** Cancels the caller's future, unless it has completed. May be called by any thread. */
+  void cancelCaller() {
+    withCaller(waiting -> waiting.cancel(false));
   }
 
   /**
@@ -62,7 +98,9 @@ final class WatchAttempts {
    */
   void startDeadline(TaskLoop tasks, Consumer<EtcdException> timedOut) {
     Duration limit = calls.settings().timeout();
-    caller.startDeadline(tasks, limit, () -> timedOut.accept(notCreatedWithin(limit)));
+    withCaller(
+        waiting ->
+            waiting.startDeadline(tasks, limit, () -> timedOut.accept(notCreatedWithin(limit))));
   }
 
   private EtcdException notCreatedWithin(Duration limit) {
@@ -70,7 +108,7 @@ final class WatchAttempts {
     String detail = "the watch was not created within " + DurationText.of(limit);
     EtcdException late = calls.timedOut(operation, WriteOutcome.NOT_APPLIED, detail, lastFailure);
     if (lastFailure != null
-        && tokenRenewals.wasNewTokenRejected()
+        && retries().tokenRenewals().wasNewTokenRejected()
         && !calls.hasAcceptedPassword()) {
       late =
           EtcdException.of(
@@ -80,25 +118,26 @@ final class WatchAttempts {
   }
 
   void stopDeadline() {
-    caller.stopDeadline();
+    withCaller(OperationFuture::stopDeadline);
   }
 
   /** Returns whether the watch has been returned to the application. */
   boolean isHandedOut() {
-    return isHandedOut;
+    return caller == null;
   }
 
   /** Completes the caller's future with the watch, unless that has already been done. */
   void handOut() {
-    if (!isHandedOut) {
-      isHandedOut = true;
-      caller.end(handle, null);
+    OperationFuture<Watch> waiting = caller;
+    caller = null;
+    if (waiting != null) {
+      waiting.end(handle, null);
     }
   }
 
   /** Fails the caller's future with the reason why the watch could not be created. */
   void giveUp(WatchEnd reason) {
-    caller.end(null, asFailure(reason));
+    withCaller(waiting -> waiting.end(null, asFailure(reason)));
   }
 
   static EtcdException asFailure(WatchEnd reason) {
@@ -128,18 +167,18 @@ final class WatchAttempts {
 
   void clearLoadFailure() {
     loadFailure = null;
-    restartBackoff.reset();
   }
 
   /** Returns the next backoff before the whole range is read again. */
   Duration nextRestartDelay() {
-    return restartBackoff.next();
+    return retries().restarts().next();
   }
 
   /** Called when a server has created the watch. */
   void succeeded() {
-    timeout.requestEnded(/* hasExpired= */ false);
-    tokenRenewals.reset();
+    retries = null;
+    lastFailure = null;
+
     wasCreated = true;
     handOut();
   }
@@ -154,12 +193,12 @@ final class WatchAttempts {
 
   /** Returns how long a stream waits for a member to create the watch. */
   Duration timeout() {
-    return timeout.current();
+    return retries == null ? TIMEOUT : retries.timeout().current();
   }
 
   /** Doubles the timeout for the next attempt, up to {@link #MAX_TIMEOUT}. */
   void extendTimeout() {
-    timeout.requestEnded(/* hasExpired= */ true);
+    retries().timeout().requestEnded(/* hasExpired= */ true);
   }
 
   /**
@@ -167,7 +206,7 @@ final class WatchAttempts {
    * retrying would not help.
    */
   boolean preventsCreation(EtcdException failure) {
-    return !isHandedOut && calls.isFinal(failure);
+    return !isHandedOut() && calls.isFinal(failure);
   }
 
   /**
@@ -189,7 +228,7 @@ final class WatchAttempts {
     boolean isTokenAwaited =
         TokenRejection.isTokenRejected(code)
             && calls.maxTokenRenewals() == TokenRejection.UNLIMITED_RENEWALS;
-    return isHandedOut && (code == Code.AUTH_FAILED || isTokenAwaited);
+    return isHandedOut() && (code == Code.AUTH_FAILED || isTokenAwaited);
   }
 
   /**
@@ -198,8 +237,8 @@ final class WatchAttempts {
    * because another member may accept the token.
    */
   boolean tryAnotherToken(Code code) {
-    int least = isHandedOut ? TokenRejection.MAX_TOKEN_RENEWALS : 0;
-    return tokenRenewals.tryAnother(code, Math.max(calls.maxTokenRenewals(), least));
+    int least = isHandedOut() ? TokenRejection.MAX_TOKEN_RENEWALS : 0;
+    return retries().tokenRenewals().tryAnother(code, Math.max(calls.maxTokenRenewals(), least));
   }
 
   /**
@@ -207,6 +246,8 @@ final class WatchAttempts {
    * mean that the token has expired, so each check counts towards the limit on token renewals.
    */
   boolean tryCheckDenial() {
-    return tokenRenewals.tryAnother(Code.INVALID_AUTH_TOKEN, TokenRejection.MAX_TOKEN_RENEWALS);
+    return retries()
+        .tokenRenewals()
+        .tryAnother(Code.INVALID_AUTH_TOKEN, TokenRejection.MAX_TOKEN_RENEWALS);
   }
 }

@@ -13,9 +13,8 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +24,24 @@ import org.jspecify.annotations.Nullable;
  * subscriber. Thread-safe.
  */
 final class WatchBuffer {
+  /** The watch that fills the buffer. Its methods may be called on any thread. */
+  interface Owner {
+    /** Returns the time on the connection's clock. */
+    long nanoTime();
+
+    /** Returns the latest time for which all earlier changes were offered to the buffer. */
+    long receivedUntil();
+
+    /** Called without the buffer's lock when a batch has been added. */
+    void onBatchAdded();
+
+    /**
+     * Called without the buffer's lock when half of the buffer is free again after changes did not
+     * fit, or when the buffer is empty after a resync page was offered.
+     */
+    void onRoomAvailable();
+  }
+
   /** The number and size of the unconsumed events, and the age of the oldest unconsumed batch. */
   record Backlog(int events, long bytes, Duration age) {}
 
@@ -53,48 +70,26 @@ final class WatchBuffer {
 
   private final int maxEvents;
   private final long maxBytes;
-  private final LongSupplier nanoTime;
-  private final LongSupplier received;
-  private final Runnable batchAvailable;
-  private final Runnable roomAvailable;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition(); // signalled on a batch, end or close
+  private final Owner owner;
 
-  // Guarded by lock.
-  private final Deque<BufferedBatch> entries = new ArrayDeque<>();
+  // Guarded by this.
+  private final Deque<BufferedBatch> entries = new ArrayDeque<>(1); // most watches are idle
+  private @Nullable CountDownLatch changed; // null unless the consumer is waiting
   private boolean isTaken; // the consumer is processing the first entry
   private int events;
   private long bytes;
-  private boolean wantsRoom; // run roomAvailable when half of the buffer is free
-  private boolean wantsAll; // run roomAvailable when the buffer is empty
+  private boolean wantsRoom; // tell the owner when half of the buffer is free
+  private boolean wantsAll; // tell the owner when the buffer is empty
 
   // Written under the lock.
   private volatile Revision consumed = Revision.NONE;
   private volatile boolean isClosed;
   private volatile @Nullable WatchEnd end;
 
-  /**
-   * Creates a buffer. It does not hold its lock when it runs {@code batchAvailable} or {@code
-   * roomAvailable}.
-   *
-   * @param received returns the latest time for which all earlier changes are known to have been
-   *     offered to the buffer
-   * @param batchAvailable called when a batch has been added
-   * @param roomAvailable called when half of the buffer is free again after changes did not fit, or
-   *     when the buffer is empty after a resync page was offered
-   */
-  WatchBuffer(
-      WatchOptions options,
-      LongSupplier nanoTime,
-      LongSupplier received,
-      Runnable batchAvailable,
-      Runnable roomAvailable) {
+  WatchBuffer(WatchOptions options, Owner owner) {
     this.maxEvents = options.bufferEvents();
     this.maxBytes = options.bufferBytes();
-    this.nanoTime = nanoTime;
-    this.received = received;
-    this.batchAvailable = batchAvailable;
-    this.roomAvailable = roomAvailable;
+    this.owner = owner;
   }
 
   /** Returns the revision up to which all changes were consumed. */
@@ -102,29 +97,19 @@ final class WatchBuffer {
     return consumed;
   }
 
-  Backlog backlog() {
-    lock.lock();
-    try {
-      BufferedBatch oldest = entries.peekFirst();
-      long age = oldest == null ? 0 : nanoTime.getAsLong() - oldest.addedAt;
-      return new Backlog(events, bytes, Duration.ofNanos(age));
-    } finally {
-      lock.unlock();
-    }
+  synchronized Backlog backlog() {
+    BufferedBatch oldest = entries.peekFirst();
+    long age = oldest == null ? 0 : owner.nanoTime() - oldest.addedAt;
+    return new Backlog(events, bytes, Duration.ofNanos(age));
   }
 
   /**
    * Returns the latest time for which all earlier changes are known to have been consumed, in
    * nanoseconds on the connection's clock.
    */
-  long currentAt() {
-    lock.lock();
-    try {
-      BufferedBatch oldest = entries.peekFirst();
-      return oldest == null ? received.getAsLong() : oldest.currentAt;
-    } finally {
-      lock.unlock();
-    }
+  synchronized long currentAt() {
+    BufferedBatch oldest = entries.peekFirst();
+    return oldest == null ? owner.receivedUntil() : oldest.currentAt;
   }
 
   /** Returns why the watch has ended; empty if it has not. */
@@ -136,13 +121,8 @@ final class WatchBuffer {
    * Returns why the watch has ended, but only once all batches have been consumed. The result is
    * empty if the buffer has been closed.
    */
-  Optional<WatchEnd> endIfEmpty() {
-    lock.lock();
-    try {
-      return entries.isEmpty() && !isClosed ? Optional.ofNullable(end) : Optional.empty();
-    } finally {
-      lock.unlock();
-    }
+  synchronized Optional<WatchEnd> endIfEmpty() {
+    return entries.isEmpty() && !isClosed ? Optional.ofNullable(end) : Optional.empty();
   }
 
   /**
@@ -151,18 +131,15 @@ final class WatchBuffer {
    */
   int offer(List<? extends WatchEvent> changes, ResponseHeader header) {
     int taken;
-    lock.lock();
-    try {
+    synchronized (this) {
       if (isClosed) {
         return changes.size();
       }
       taken = add(changes, header);
       wantsRoom |= taken < changes.size();
-    } finally {
-      lock.unlock();
     }
     if (taken > 0) {
-      batchAvailable.run();
+      owner.onBatchAdded();
     }
     return taken;
   }
@@ -186,21 +163,21 @@ final class WatchBuffer {
       taken = after;
     }
     if (taken > 0) {
-      List<? extends WatchEvent> fit = changes.subList(0, taken);
+      List<? extends WatchEvent> fit =
+          taken == changes.size() ? changes : changes.subList(0, taken);
       put(new WatchBatch(List.copyOf(fit), header), taken, size, fit.get(taken - 1).revision());
     }
     return taken;
   }
 
   /**
-   * Adds a resync page if it fits, and returns whether it did. In either case, {@code
-   * roomAvailable} runs the next time that the buffer becomes empty.
+   * Adds a resync page if it fits, and returns whether it did. In either case, {@link
+   * Owner#onRoomAvailable} runs the next time that the buffer becomes empty.
    */
   boolean offer(WatchEvent.Resynced part, ResponseHeader header) {
     long size = part.kvs().stream().mapToLong(RangeReader::size).sum();
     int count = Math.max(1, part.kvs().size());
-    lock.lock();
-    try {
+    synchronized (this) {
       if (isClosed) {
         return true;
       }
@@ -213,10 +190,8 @@ final class WatchBuffer {
           count,
           size,
           part.isLast() ? part.revision() : lastUpTo());
-    } finally {
-      lock.unlock();
     }
-    batchAvailable.run();
+    owner.onBatchAdded();
     return true;
   }
 
@@ -225,18 +200,15 @@ final class WatchBuffer {
    * the same type, unless changes were added after that notification.
    */
   void offerNotice(WatchEvent notice, ResponseHeader header) {
-    lock.lock();
-    try {
+    synchronized (this) {
       if (isClosed) {
         return;
       }
       Revision upTo = max(lastUpTo(), notice.revision());
       removeWaiting(notice.getClass());
       put(new WatchBatch(List.of(notice), header), 0, 0, upTo);
-    } finally {
-      lock.unlock();
     }
-    batchAvailable.run();
+    owner.onBatchAdded();
   }
 
   /** Removes a queued notification of this type, unless changes were added after it. */
@@ -257,27 +229,22 @@ final class WatchBuffer {
 
   private void put(WatchBatch batch, int count, long size, Revision upTo) {
     entries.add(
-        new BufferedBatch(batch, count, size, nanoTime.getAsLong(), received.getAsLong(), upTo));
+        new BufferedBatch(batch, count, size, owner.nanoTime(), owner.receivedUntil(), upTo));
     events += count;
     bytes += size;
-    changed.signalAll();
+    wakeConsumer();
   }
 
   /**
    * Records that all changes up to {@code revision} have been added, so that {@link #consumed}
    * reaches that revision once the buffered batches have been consumed.
    */
-  void upTo(Revision revision) {
-    lock.lock();
-    try {
-      BufferedBatch last = entries.peekLast();
-      if (last == null) {
-        consumed = max(consumed, revision);
-      } else {
-        last.upTo = max(last.upTo, revision);
-      }
-    } finally {
-      lock.unlock();
+  synchronized void upTo(Revision revision) {
+    BufferedBatch last = entries.peekLast();
+    if (last == null) {
+      consumed = max(consumed, revision);
+    } else {
+      last.upTo = max(last.upTo, revision);
     }
   }
 
@@ -291,46 +258,31 @@ final class WatchBuffer {
   }
 
   /** Records that the watch has ended. The buffered batches can still be taken. */
-  void end(WatchEnd reason) {
-    lock.lock();
-    try {
-      if (!isClosed && end == null) {
-        end = reason;
-        changed.signalAll();
-      }
-    } finally {
-      lock.unlock();
+  synchronized void end(WatchEnd reason) {
+    if (!isClosed && end == null) {
+      end = reason;
+      wakeConsumer();
     }
   }
 
   /** Discards all batches, and accepts no more. */
-  void close() {
-    lock.lock();
-    try {
-      isClosed = true;
-      entries.clear();
-      isTaken = false;
-      events = 0;
-      bytes = 0;
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void close() {
+    isClosed = true;
+    entries.clear();
+    isTaken = false;
+    events = 0;
+    bytes = 0;
+    wakeConsumer();
   }
 
   /** Takes the next batch, which the consumer must {@link #release}; null if there is none. */
-  @Nullable WatchBatch take() {
-    lock.lock();
-    try {
-      BufferedBatch first = entries.peekFirst();
-      if (first == null || isTaken) {
-        return null;
-      }
-      isTaken = true;
-      return first.batch;
-    } finally {
-      lock.unlock();
+  synchronized @Nullable WatchBatch take() {
+    BufferedBatch first = entries.peekFirst();
+    if (first == null || isTaken) {
+      return null;
     }
+    isTaken = true;
+    return first.batch;
   }
 
   /**
@@ -338,15 +290,31 @@ final class WatchBuffer {
    * closed, or if the watch has ended and the buffer is empty.
    */
   @Nullable WatchBatch await(long nanos) throws InterruptedException {
-    lock.lockInterruptibly();
-    try {
-      long left = nanos;
-      while (entries.isEmpty() && !isClosed && end == null && left > 0) {
-        left = changed.awaitNanos(left);
-      }
-      return take();
-    } finally {
-      lock.unlock();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    CountDownLatch change = changeToAwait();
+    if (change != null) {
+      var unused = change.await(nanos, TimeUnit.NANOSECONDS);
+    }
+    return take();
+  }
+
+  /**
+   * Returns a latch that the next batch, end or close opens, or null if there is no need to wait.
+   * Unlike {@link Object#wait}, a latch does not pin a virtual thread to its carrier.
+   */
+  private synchronized @Nullable CountDownLatch changeToAwait() {
+    if (changed == null && entries.isEmpty() && !isClosed && end == null) {
+      changed = new CountDownLatch(1);
+    }
+    return changed;
+  }
+
+  private void wakeConsumer() {
+    if (changed != null) {
+      changed.countDown();
+      changed = null;
     }
   }
 
@@ -357,8 +325,7 @@ final class WatchBuffer {
   /** Marks the batch that was taken as consumed. */
   void release() {
     boolean isRoomy;
-    lock.lock();
-    try {
+    synchronized (this) {
       if (!isTaken) {
         return; // the buffer was closed in the meantime
       }
@@ -373,11 +340,9 @@ final class WatchBuffer {
               : wantsRoom && events <= maxEvents / 2 && bytes <= maxBytes / 2;
       wantsRoom &= !isRoomy;
       wantsAll &= !isRoomy;
-    } finally {
-      lock.unlock();
     }
     if (isRoomy) {
-      roomAvailable.run();
+      owner.onRoomAvailable();
     }
   }
 

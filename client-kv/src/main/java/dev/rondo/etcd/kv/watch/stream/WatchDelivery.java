@@ -12,9 +12,6 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
-import dev.rondo.etcd.kv.watch.WatchOptions;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,33 +25,39 @@ final class WatchDelivery {
   private static final Logger log = LoggerFactory.getLogger(WatchDelivery.class);
 
   private final @Nullable WatchListener listener; // null for an iterator or a subscription
-  private final @Nullable RevisionListener cache; // the listener, if it belongs to a cache
   private final Calls calls;
   private final KeyRange keys; // including the namespace prefix
   private final WatchBuffer buffer;
-  private final SerialExecutor callbacks;
-  private final AtomicBoolean isClosed = new AtomicBoolean(); // by the application
+  private @Nullable SerialExecutor callbacks; // null before the first callback; guarded by this
+  private volatile boolean isClosed; // by the application
   private volatile Runnable available = () -> {};
 
-  WatchDelivery(
-      WatchOptions options,
-      @Nullable WatchListener listener,
-      Calls calls,
-      KeyRange keys,
-      LongSupplier currentAt,
-      Runnable roomAvailable) {
+  WatchDelivery(WatchBuffer buffer, @Nullable WatchListener listener, Calls calls, KeyRange keys) {
     this.listener = listener;
-    this.cache = listener instanceof RevisionListener ofCache ? ofCache : null;
     this.calls = calls;
     this.keys = keys;
-    this.buffer =
-        new WatchBuffer(
-            options, calls.scheduler()::nanoTime, currentAt, this::batchAvailable, roomAvailable);
-    this.callbacks = new SerialExecutor(calls.executor(), "the listener of a watch");
+    this.buffer = buffer;
+  }
+
+  private synchronized SerialExecutor callbacks() {
+    if (callbacks == null) {
+      callbacks = new SerialExecutor(calls.executor(), "the listener of a watch");
+    }
+    return callbacks;
   }
 
   WatchBuffer buffer() {
     return buffer;
+  }
+
+  /** Returns the watched range, including the namespace prefix. */
+  KeyRange keys() {
+    return keys;
+  }
+
+  /** Returns the time on the connection's clock. */
+  long now() {
+    return calls.scheduler().nanoTime();
   }
 
   /** See {@link WatchHandle#onAvailable}. */
@@ -68,7 +71,7 @@ final class WatchDelivery {
 
   /** See {@link RevisionListener#keepsTrying}. */
   boolean keepsTrying() {
-    return cache != null && cache.keepsTrying();
+    return listener instanceof RevisionListener cache && cache.keepsTrying();
   }
 
   /**
@@ -76,7 +79,7 @@ final class WatchDelivery {
    * notified; see {@link RevisionListener}.
    */
   void skipTo(Revision revision, ResponseHeader header) {
-    if (cache != null) {
+    if (listener instanceof RevisionListener) {
       buffer.offerNotice(new WatchEvent.Progress(revision), header);
     } else {
       buffer.upTo(revision);
@@ -88,21 +91,22 @@ final class WatchDelivery {
    * RevisionListener#onFailure}.
    */
   void failed(EtcdException failure) {
-    if (cache != null) {
-      callbacks.execute(() -> cache.onFailure(failure));
+    if (listener instanceof RevisionListener cache) {
+      callbacks().execute(() -> cache.onFailure(failure));
     }
   }
 
   boolean isClosed() {
-    return isClosed.get();
+    return isClosed;
   }
 
   /**
    * Stops the delivery, and discards the buffered batches. Returns false if the delivery was
    * already closed.
    */
-  boolean close() {
-    boolean isFirst = isClosed.compareAndSet(false, true);
+  synchronized boolean close() {
+    boolean isFirst = !isClosed;
+    isClosed = true;
     buffer.close();
     return isFirst;
   }
@@ -111,15 +115,16 @@ final class WatchDelivery {
   void end(WatchEnd reason) {
     buffer.end(reason);
     if (listener != null) {
-      callbacks.execute(() -> deliverEnd(listener, reason));
+      callbacks().execute(() -> deliverEnd(listener, reason));
     } else {
       available.run();
     }
   }
 
-  private void batchAvailable() {
+  /** Delivers the batch that has just been added to the buffer. */
+  void batchAdded() {
     if (listener != null) {
-      callbacks.execute(() -> deliverNext(listener));
+      callbacks().execute(() -> deliverNext(listener));
     } else {
       available.run();
     }

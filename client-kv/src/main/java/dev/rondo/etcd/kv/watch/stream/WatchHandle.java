@@ -5,12 +5,10 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
-import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchIterator;
@@ -31,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchHandle implements Watch {
   private final WatchManager manager;
-  private final OperationFuture<Watch> created;
-  private final Executor executor;
   private final ResumableWatch watch;
 
   /**
@@ -46,16 +42,10 @@ public final class WatchHandle implements Watch {
       KeyRange range,
       WatchOptions options,
       @Nullable WatchListener listener) {
-    this.manager = calls.shared(WatchManager.class, () -> new WatchManager(calls));
-    this.executor = calls.executor();
-    this.created =
-        new OperationFuture<>(
-            Rpcs.Watch.STREAM.operation(),
-            WriteOutcome.NOT_APPLIED,
-            calls.scheduler(),
-            calls.completion());
-    WatchAttempts attempts = new WatchAttempts(calls, created, this);
-    WatchedRange watched = new WatchedRange(calls, namespace, range);
+    WatchRegistry registry = WatchRegistry.of(calls);
+    this.manager = calls.shared(WatchManager.class, () -> new WatchManager(calls, registry));
+    WatchAttempts attempts = new WatchAttempts(calls, this);
+    WatchedRange watched = WatchedRange.of(calls, namespace, range);
     this.watch = new ResumableWatch(manager, calls, watched, options, listener, attempts);
   }
 
@@ -79,6 +69,7 @@ public final class WatchHandle implements Watch {
    * completes without waiting for a server.
    */
   public CompletableFuture<Watch> start() {
+    OperationFuture<Watch> created = watch.attempts().callersFuture();
     created.onAbandoned(this::close);
     manager.tasks().execute(watch::start);
     return created;
@@ -142,7 +133,7 @@ public final class WatchHandle implements Watch {
 
   @Override
   public Subscription onStateChange(Consumer<WatchState> listener) {
-    return onStateChange(listener, executor);
+    return onStateChange(listener, watch.range().calls().executor());
   }
 
   /** Like {@link #onStateChange(Consumer)}, but calls the listener on the given executor. */
@@ -169,7 +160,7 @@ public final class WatchHandle implements Watch {
   public void close() {
     if (watch.delivery().close()) {
       manager.tasks().execute(watch::closed);
-      created.cancel(false);
+      watch.attempts().cancelCaller();
     }
   }
 

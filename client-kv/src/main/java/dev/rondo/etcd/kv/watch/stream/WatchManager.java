@@ -43,10 +43,10 @@ final class WatchManager implements AutoCloseable {
 
   private final Calls calls;
   private final TaskLoop tasks;
+  private final WatchRegistry watches; // changed only by tasks of the TaskLoop
   private volatile boolean isClosed;
 
   // Accessed only by tasks of the TaskLoop.
-  private final Set<ResumableWatch> watches = new LinkedHashSet<>();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
   private final DelayedWatches disconnected; // watches whose streams have ended
 
@@ -64,7 +64,8 @@ final class WatchManager implements AutoCloseable {
   private OptionalLong staleLoggedAt = OptionalLong.empty();
   private boolean isLoginLogged; // reset whenever a server creates a watch
 
-  WatchManager(Calls calls) {
+  WatchManager(Calls calls, WatchRegistry watches) {
+    this.watches = watches;
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
     this.restoreCheck = new RestoreCheck(this);
@@ -113,7 +114,6 @@ final class WatchManager implements AutoCloseable {
       return;
     }
     watches.add(watch);
-    WatchRegistry.of(calls).add(watch.state());
     if (watch.options().isCurrentFirst()) {
       watch.resync(false);
     } else {
@@ -154,7 +154,6 @@ final class WatchManager implements AutoCloseable {
   /** Removes a watch that has ended or was closed. */
   void forget(ResumableWatch watch) {
     watches.remove(watch);
-    WatchRegistry.of(calls).remove(watch.state());
     oversizedMessages.forget(watch);
   }
 
@@ -309,7 +308,7 @@ final class WatchManager implements AutoCloseable {
             + " watches end. Unless you have restored a backup, check whether etcd has lost its"
             + " data or the endpoints lead to another cluster",
         now.revision());
-    List.copyOf(watches).forEach(watch -> watch.storeReplaced(now));
+    watches.entries().forEach(watch -> watch.storeReplaced(now));
   }
 
   /** Called when the connection closes. */
@@ -323,6 +322,6 @@ final class WatchManager implements AutoCloseable {
     List<WatchStream> open = List.copyOf(streams);
     streams.clear();
     open.forEach(stream -> stream.stop("the connection was closed"));
-    List.copyOf(watches).forEach(watch -> watch.end(new WatchEnd.ConnectionClosed()));
+    watches.entries().forEach(watch -> watch.end(new WatchEnd.ConnectionClosed()));
   }
 }

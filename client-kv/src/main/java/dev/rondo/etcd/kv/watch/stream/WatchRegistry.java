@@ -8,10 +8,10 @@ import dev.rondo.etcd.kv.watch.WatchStatus;
  * The open watches of a connection, from which the client lists their {@link WatchStatus}.
  * Thread-safe.
  */
-public final class WatchRegistry extends StatusRegistry<PublishedState, WatchStatus> {
+public final class WatchRegistry extends StatusRegistry<ResumableWatch, WatchStatus> {
 
   private WatchRegistry() {
-    super(PublishedState::status);
+    super(watch -> watch.state().status());
   }
 
   /** Returns the registry of the connection. */

@@ -79,6 +79,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all watch IDs that the server has assigned
   private long highestId = Long.MIN_VALUE;
+  private ResponseHeader lastCreateHeader = ResponseHeader.NONE;
   private OversizedMessageSearch.@Nullable IsolatedGroup
       group; // null unless reserved for an isolated group
 
@@ -418,7 +419,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  private EtcdException malformed(String detail) {
+  /** Returns an exception for a violation of the protocol by the server. */
+  EtcdException malformed(String detail) {
     return failure(Code.MALFORMED_RESPONSE, Advice.addTo(detail, Code.MALFORMED_RESPONSE));
   }
 
@@ -437,12 +439,24 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       if (result.response().getCanceled()) {
         ended(result.placement(), result.response());
       } else {
-        created(id, result.placement(), Wire.header(response.getHeader()));
+        created(id, result.placement(), sharedHeader(response));
       }
     }
     if (state != State.OVER) {
       requestCreations();
     }
+  }
+
+  /**
+   * Returns the header of a create response. Each watch keeps its first header, so watches that are
+   * created at the same revision share one object.
+   */
+  private ResponseHeader sharedHeader(WatchResponse response) {
+    ResponseHeader header = Wire.header(response.getHeader());
+    if (!header.equals(lastCreateHeader)) {
+      lastCreateHeader = header;
+    }
+    return lastCreateHeader;
   }
 
   private void created(long id, WatchPlacement placement, ResponseHeader header) {
@@ -461,7 +475,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
         new ReadableKey(
             Wire.bytes(watch.range().firstKey().start()), !creations.usesRequestedIds()));
     Revision at = header.revision();
-    var revisions = new RevisionAssembler(watch, at, this::malformed);
+    var revisions = new RevisionAssembler(watch, this, at);
     var known = new Created(placement, watch, id, at, progress.requests(), revisions);
     created.put(id, known);
     placement.moveTo(known);

@@ -14,26 +14,40 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCreateRequest;
 import dev.rondo.etcd.wire.WatchRequest;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key range of a watch, together with its namespace. It builds the create request, which adds
  * the namespace prefix to the keys, and converts events, which removes the prefix.
  *
  * @param names the range without the namespace prefix, as the application sees it
- * @param reader reads with the watch's namespace and permissions
- * @param slotFilter hides the slots, the helper keys of exactly-once writes
+ * @param calls has the watch's call settings and permissions
+ * @param hiddenSlots hides the slots, the helper keys of exactly-once writes. Null if there is
+ *     nothing to hide, so that an idle watch does not have to keep a filter
  */
 record WatchedRange(
-    Namespace namespace, KeyRange names, RangeReader reader, SlotFilter slotFilter) {
+    Namespace namespace, KeyRange names, Calls calls, @Nullable SlotFilter hiddenSlots) {
   private static final String OPERATION = Rpcs.Watch.STREAM.operation();
 
-  WatchedRange(Calls calls, Namespace namespace, KeyRange names) {
-    this(
-        namespace,
-        names,
-        new RangeReader(calls.background(), namespace, OPERATION),
-        new SlotFilter(calls.background(), namespace, names, OPERATION));
+  static WatchedRange of(Calls calls, Namespace namespace, KeyRange names) {
+    SlotFilter filter = new WatchedRange(namespace, names, calls, null).slotFilter();
+    return new WatchedRange(namespace, names, calls, filter.hidesKeys() ? filter : null);
+  }
+
+  /** Returns a reader with the watch's namespace and permissions. */
+  RangeReader reader() {
+    return new RangeReader(calls.background(), namespace, OPERATION);
+  }
+
+  SlotFilter slotFilter() {
+    return new SlotFilter(calls.background(), namespace, names, OPERATION);
+  }
+
+  /** Returns the changes that the application may see. */
+  List<WatchEvent.Change> withoutSlots(List<WatchEvent.Change> changes) {
+    return hiddenSlots == null ? changes : hiddenSlots.keep(changes, WatchEvent.Change::key);
   }
 
   /**

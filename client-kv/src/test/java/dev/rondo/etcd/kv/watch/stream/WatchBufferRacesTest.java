@@ -32,10 +32,25 @@ public class WatchBufferRacesTest {
   private final WatchBuffer buffer =
       new WatchBuffer(
           WatchOptions.of(watch -> watch.bufferEvents(1)),
-          () -> 0,
-          () -> 0,
-          () -> {},
-          roomNotifications::incrementAndGet);
+          new WatchBuffer.Owner() {
+            @Override
+            public long nanoTime() {
+              return 0;
+            }
+
+            @Override
+            public long receivedUntil() {
+              return 0;
+            }
+
+            @Override
+            public void onBatchAdded() {}
+
+            @Override
+            public void onRoomAvailable() {
+              roomNotifications.incrementAndGet();
+            }
+          });
   private final List<WatchEvent> accepted = new ArrayList<>();
   private final List<WatchEvent> received = new ArrayList<>();
   private Revision reached = Revision.NONE;
