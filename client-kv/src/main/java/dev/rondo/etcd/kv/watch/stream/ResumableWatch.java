@@ -224,6 +224,8 @@ final class ResumableWatch implements WatchBuffer.Owner {
   private void useRoom() {
     if (phase instanceof Parked) {
       manager.assign(this);
+    } else if (phase instanceof Attached attached) {
+      attached.stream().stopAwaitingListener();
     } else if (phase instanceof Resyncing resyncing) {
       resyncing.resync().roomAvailable();
     }

@@ -37,7 +37,7 @@ final class WatchBuffer {
 
     /**
      * Called without the buffer's lock when half of the buffer is free again after changes did not
-     * fit, or when the buffer is empty after a resync page was offered.
+     * fit or after {@link #hasJustPassedHalf}, or when the buffer is empty after a resync page was offered.
      */
     void onRoomAvailable();
   }
@@ -168,6 +168,21 @@ final class WatchBuffer {
       put(new WatchBatch(List.copyOf(fit), header), taken, size, fit.get(taken - 1).revision());
     }
     return taken;
+  }
+
+  /**
+   * Returns true once when the buffer has become more than half full. {@link Owner#onRoomAvailable}
+   * then runs when half of the buffer is free again, and only after that can the result be true
+   * again.
+   */
+  synchronized boolean hasJustPassedHalf() {
+    boolean hasPassed = !wantsRoom && !isHalfFree();
+    wantsRoom |= hasPassed;
+    return hasPassed;
+  }
+
+  private boolean isHalfFree() {
+    return events <= maxEvents / 2 && bytes <= maxBytes / 2;
   }
 
   /**
@@ -337,7 +352,7 @@ final class WatchBuffer {
       isRoomy =
           wantsAll
               ? entries.isEmpty()
-              : wantsRoom && events <= maxEvents / 2 && bytes <= maxBytes / 2;
+              : wantsRoom && isHalfFree();
       wantsRoom &= !isRoomy;
       wantsAll &= !isRoomy;
     }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import java.time.Duration;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
@@ -50,6 +52,14 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    */
   private static final int MAX_UNFRAGMENTED_BYTES = 128 << 20;
 
+  /**
+   * How long a stream with a single watch stops reading when that watch's buffer has become half
+   * full. In a burst of events, even a fast listener falls behind if its thread has to wait for a
+   * CPU core. Without the pause, the buffer would overflow, and etcd would have to send the events
+   * again.
+   */
+  private static final Duration LISTENER_WAIT = Duration.ofMillis(10);
+
   private enum State {
     /** Accepts watches. */
     OPEN,
@@ -75,7 +85,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private final WatchMoves moves;
   private State state = State.OPEN;
   private int requested; // messages requested from gRPC that have not arrived yet
-  private boolean isPaused; // true while held-back messages prevent requesting more
+  private boolean isPaused; // true while the stream has requested no messages
+  private @Nullable Timer listenerWait; // null unless the stream is waiting for a listener
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all watch IDs that the server has assigned
   private long highestId = Long.MIN_VALUE;
@@ -144,6 +155,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     creations.add(placement);
     live++;
     watch.attached(this, placement);
+    stopAwaitingListener(); // one watch's listener must not delay another watch
     requestCreations();
   }
 
@@ -274,6 +286,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     creations.clear();
     catchingUp.stop();
     creationTimers.stop();
+    Timer.stop(listenerWait);
     progress.stop();
     moves.stop();
   }
@@ -301,6 +314,24 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
         known.watch().freshness().arrived(response);
       }
       receive(response);
+      if (known != null && !known.placement().hasLeft()) {
+        awaitListenerIfBehind(known.watch());
+      }
+      requestMessages();
+    }
+  }
+
+  private void awaitListenerIfBehind(ResumableWatch watch) {
+    if (live == 1 && listenerWait == null && watch.delivery().buffer().hasJustPassedHalf()) {
+      listenerWait = manager.tasks().after(LISTENER_WAIT, this::stopAwaitingListener);
+    }
+  }
+
+  /** Continues to read, if the stream has been {@linkplain #LISTENER_WAIT waiting for a listener}. */
+  void stopAwaitingListener() {
+    if (listenerWait != null) {
+      listenerWait.cancel();
+      listenerWait = null;
       requestMessages();
     }
   }
@@ -361,7 +392,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   /** Requests more messages from gRPC, up to {@link #MAX_PENDING_MESSAGES}. */
   void requestMessages() {
     int room = MAX_PENDING_MESSAGES - requested - catchingUp.excessMessages();
-    if (room > 0 && state != State.OVER) {
+    if (room > 0 && state != State.OVER && listenerWait == null) {
       requested += room;
       rpc.request(room);
     }
