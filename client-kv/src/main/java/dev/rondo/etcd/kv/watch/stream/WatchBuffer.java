@@ -37,7 +37,8 @@ final class WatchBuffer {
 
     /**
      * Called without the buffer's lock when half of the buffer is free again after changes did not
-     * fit or after {@link #hasJustPassedHalf}, or when the buffer is empty after a resync page was offered.
+     * fit or after {@link #hasJustPassedHalf}, or when the buffer is empty after a resync page was
+     * offered.
      */
     void onRoomAvailable();
   }
@@ -349,10 +350,7 @@ final class WatchBuffer {
       events -= done.events;
       bytes -= done.bytes;
       consumed = done.upTo; // can decrease if the store was replaced
-      isRoomy =
-          wantsAll
-              ? entries.isEmpty()
-              : wantsRoom && isHalfFree();
+      isRoomy = wantsAll ? entries.isEmpty() : wantsRoom && isHalfFree();
       wantsRoom &= !isRoomy;
       wantsAll &= !isRoomy;
     }

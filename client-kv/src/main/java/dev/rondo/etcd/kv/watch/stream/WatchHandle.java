@@ -42,8 +42,7 @@ public final class WatchHandle implements Watch {
       KeyRange range,
       WatchOptions options,
       @Nullable WatchListener listener) {
-    WatchRegistry registry = WatchRegistry.of(calls);
-    this.manager = calls.shared(WatchManager.class, () -> new WatchManager(calls, registry));
+    this.manager = WatchManager.of(calls);
     WatchAttempts attempts = new WatchAttempts(calls, this);
     WatchedRange watched = WatchedRange.of(calls, namespace, range);
     this.watch = new ResumableWatch(manager, calls, watched, options, listener, attempts);

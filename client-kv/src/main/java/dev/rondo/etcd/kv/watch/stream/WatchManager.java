@@ -64,7 +64,7 @@ final class WatchManager implements AutoCloseable {
   private OptionalLong staleLoggedAt = OptionalLong.empty();
   private boolean isLoginLogged; // reset whenever a server creates a watch
 
-  WatchManager(Calls calls, WatchRegistry watches) {
+  private WatchManager(Calls calls, WatchRegistry watches) {
     this.watches = watches;
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
@@ -73,6 +73,12 @@ final class WatchManager implements AutoCloseable {
     this.disconnected = new DelayedWatches(reopener, this::assign);
     this.failed = new DelayedWatches(reopener.withOwnBackoff(), this::assign);
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
+  }
+
+  /** Returns the connection's manager, and creates it if necessary. */
+  static WatchManager of(Calls calls) {
+    WatchRegistry watches = WatchRegistry.of(calls); // first, because shared() cannot be nested
+    return calls.shared(WatchManager.class, () -> new WatchManager(calls, watches));
   }
 
   /**

@@ -1,7 +1,5 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import java.time.Duration;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
@@ -15,11 +13,13 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -327,7 +327,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Continues to read, if the stream has been {@linkplain #LISTENER_WAIT waiting for a listener}. */
+  /**
+   * Continues to read, if the stream has been {@linkplain #LISTENER_WAIT waiting for a listener}.
+   */
   void stopAwaitingListener() {
     if (listenerWait != null) {
       listenerWait.cancel();

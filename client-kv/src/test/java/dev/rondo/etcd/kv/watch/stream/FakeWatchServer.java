@@ -95,7 +95,7 @@ public final class FakeWatchServer extends FakeCalls {
   public FakeWatchServer(FakeTime time) {
     super(new ExecutorScheduler(time, time::nanoTime, () -> 0), List.of(A, B, C));
     this.time = time;
-    this.manager = shared(WatchManager.class, () -> new WatchManager(this));
+    this.manager = WatchManager.of(this);
   }
 
   public static EtcdException failure(Code code) {

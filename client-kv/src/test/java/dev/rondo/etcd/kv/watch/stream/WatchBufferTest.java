@@ -6,15 +6,20 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests watches whose listener consumes changes more slowly than they arrive. */
 class WatchBufferTest {
@@ -61,6 +66,51 @@ class WatchBufferTest {
     assertThat(recordingWatchListener.notices(WatchEvent.Reconnected.class))
         .as("that is no break")
         .isEmpty();
+  }
+
+  @Test
+  void aBurstIsNotSentAgainIfTheListenerStartsInTime() {
+    var watch = slow(options -> options.bufferEvents(40));
+    putBurstUnheard();
+    assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
+
+    given.run();
+
+    assertThat(recordingWatchListener.changes()).isEqualTo(given.changesFrom(2)).hasSize(100);
+    assertThat(server.fakeWatchStreams).singleElement().matches(only -> only.creates().size() == 1);
+  }
+
+  @Test
+  void aStreamWaitsForABlockedListenerOnlyBriefly() {
+    var watch = slow(options -> options.bufferEvents(40));
+    putBurstUnheard();
+
+    given.time.advance(Duration.ofMillis(10));
+
+    assertThat(watch.state()).isEqualTo(WatchState.BEHIND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBlockedListenerDoesNotDelayAnotherWatch(boolean startsBeforeTheBurst) {
+    slow(options -> options.bufferEvents(40));
+    if (!startsBeforeTheBurst) {
+      putBurstUnheard();
+    }
+    var other =
+        new WatchHandle(server, Namespace.ROOT, KeyRange.all(), WatchOptions.of(none -> {}), null);
+    var unused = other.start();
+    given.time.runDue();
+
+    putBurstUnheard();
+
+    assertThat(held(other)).isEqualTo(100);
+  }
+
+  private void putBurstUnheard() {
+    for (int i = 0; i < 100; i++) {
+      putUnheard("a" + i);
+    }
   }
 
   @Test
