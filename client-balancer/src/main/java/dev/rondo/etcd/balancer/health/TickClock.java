@@ -70,7 +70,8 @@ public final class TickClock {
   private final Listener listener;
   private final AtomicReference<State> state = new AtomicReference<>(State.PAUSED);
 
-  private @Nullable Timer timer; // for the next tick, or the end of the suspension
+  private @Nullable Timer timer; // for the next tick; null if there is none
+  private long dueAt; // of that timer
   private boolean isStopped;
   private boolean wasSkipped; // whether the previous tick was too late to be counted
   private volatile int now;
@@ -118,15 +119,24 @@ public final class TickClock {
   }
 
   private void next() {
+    long length = listener.tickLength();
+    // A tick that ends a suspension must not be postponed, because a heartbeat may be due then.
+    if (timer == null || dueAt - nanoTime() > length) {
+      tickAfter(length, length);
+    }
+  }
+
+  private void tickAfter(long delay, long length) {
     Timer.stop(timer);
     if (!isStopped) {
-      long length = listener.tickLength();
-      long lateAt = nanoTime() + 2 * length;
-      timer = timers.schedule(() -> tick(lateAt), length);
+      dueAt = nanoTime() + delay;
+      long lateAt = dueAt + length;
+      timer = timers.schedule(() -> tick(lateAt), delay);
     }
   }
 
   private void tick(long lateAt) {
+    timer = null;
     state.set(State.RUNNING);
     boolean isSkipped = nanoTime() - lateAt > 0 && (!wasSkipped || listener.skipsAllLateTicks());
     wasSkipped = isSkipped;
@@ -136,7 +146,8 @@ public final class TickClock {
     if (pause <= 0 || !state.compareAndSet(State.RUNNING, State.PAUSED)) {
       next();
     } else if (pause != UNTIL_STARTED) {
-      timer = timers.schedule(this::start, pause);
+      long length = listener.tickLength();
+      tickAfter(pause + length, length);
     }
   }
 }
