@@ -70,7 +70,6 @@ public final class AlarmMonitor {
   private final Supplier<Stream<ConnectedMember>> members;
   private final Runnable onCorruptionChanged;
   private long polls;
-  private long attemptsAtLastPoll;
   private @Nullable Timer nextPoll;
   private boolean isStopped;
 
@@ -148,7 +147,7 @@ public final class AlarmMonitor {
   /**
    * Runs one poll and schedules the next. While an alarm is active, a poll asks all members whose
    * status the client may read. Otherwise it asks one member, and only if the application has made
-   * calls since the last poll or no member has reported recently.
+   * calls since the last report or no member has reported recently.
    *
    * <p>An idle client can skip polls because corruption cannot harm it: it reads no data, and its
    * watches get no events, since etcd rejects all writes during the alarm. Besides, the occasional
@@ -156,12 +155,9 @@ public final class AlarmMonitor {
    */
   private void poll() {
     pollLater();
-    long attempts = members.get().mapToLong(member -> member.connection().startedAttempts()).sum();
-    boolean wasUsed = attempts != attemptsAtLastPoll;
-    attemptsAtLastPoll = attempts;
     if (!cluster.alarms().isEmpty()) {
       askAll();
-    } else if (wasUsed || members.get().noneMatch(this::hasRecentReport)) {
+    } else if (wasUsedSinceLastReport() || members.get().noneMatch(this::hasRecentReport)) {
       askOne();
     }
     if (++polls % POLLS_PER_DENIED_REQUEST == 0) {
@@ -170,6 +166,17 @@ public final class AlarmMonitor {
           .filter(ConnectedMember::hasLostStatusPermission)
           .forEach(member -> member.monitored().prober().leader());
     }
+  }
+
+  private boolean wasUsedSinceLastReport() {
+    List<ConnectedMember> all = members.get().toList();
+    return all.stream()
+        .filter(member -> member.hasLeader() && member.monitored().isHealthyVoter())
+        .allMatch(reporter -> isAnyUsedSince(all, reporter.reportedAt()));
+  }
+
+  private static boolean isAnyUsedSince(List<ConnectedMember> all, long time) {
+    return all.stream().anyMatch(member -> member.connection().wasUsedSince(time));
   }
 
   private boolean hasRecentReport(ConnectedMember member) {

@@ -310,7 +310,12 @@ public final class ConnectedMember
   public void sendFirstProbes() {
     monitored.tokenCheck().introduce(hasLeaderInfo() && isVoter());
     probeWithToken();
-    prober.status(); // measure latency again: class loading distorts a JVM's first probe
+    // Measure the latency again, because class loading distorts a JVM's first probe. After a
+    // partial report, the status probe with the token does that.
+    if (report == null || hasLeaderInfo()) {
+      monitored.probes().expectResponse();
+      prober.status();
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.ResponseTime;
 import dev.rondo.etcd.balancer.limits.Uploads;
+import java.util.OptionalLong;
 
 /**
  * Collects the evidence that one member is responding, for {@link SilenceRules}. Calls and probes
@@ -22,6 +23,7 @@ public final class LivenessTracker {
   private volatile long probedAt;
   private volatile long busyAt;
   private volatile boolean isStoreBlocked;
+  private volatile boolean isMeasuredAgain; // a probe was answered after the identification
   private long heardAt;
   private HealthReply healthReply = HealthReply.NOT_ASKED;
   private boolean hasNewLeader;
@@ -75,10 +77,25 @@ public final class LivenessTracker {
    */
   public void probeAnswered(long took) {
     time.probeAnswered(took);
+    isMeasuredAgain = true;
     probedAt = clock.nanoTime();
     if (took >= Limits.BUSY_RESPONSE_TIME) {
       busyAt = probedAt;
     }
+  }
+
+  /** Records how long it took to identify the member on a new connection. */
+  public void identified(long took) {
+    time.responded(took);
+    isMeasuredAgain = false;
+  }
+
+  /**
+   * Returns the shortest response time, once the identified member has answered another probe. The
+   * identification alone says little, because it may have included the loading of classes.
+   */
+  public OptionalLong confirmedRoundTrip() {
+    return isMeasuredAgain ? OptionalLong.of(time.shortest()) : OptionalLong.empty();
   }
 
   /** Records the duration of any other answered request. */

@@ -930,7 +930,7 @@ public record Limits(
     public static final int READS_IN_A_ROW = 4;
 
     /**
-     * The read count in two rules that save latency probes while the application reads little.
+     * The read count in three rules that save latency probes while the application reads little.
      * Reads at all members count together.
      *
      * <ul>
@@ -938,6 +938,8 @@ public record Limits(
      *       reads since the latest comparison.
      *   <li>Until the client has made this many reads since it started, it postpones comparisons on
      *       a busy cluster (see {@link #QUEUED}).
+     *   <li>Until then, the client also waits about a minute before it compares the distances of
+     *       members whose round-trip times seem similar.
      * </ul>
      */
     public static final int FEW_READS = 20;

@@ -43,9 +43,17 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
       Consumer<ConnectionEvent> events) {
     this.mover = mover;
     this.events = events;
-    this.local = new SlowMemberDetector(ReadPath.LOCAL, timers, probe, this::announceChanges);
-    this.quorum = new SlowMemberDetector(ReadPath.QUORUM, timers, probe, this::announceChanges);
+    this.local =
+        new SlowMemberDetector(
+            ReadPath.LOCAL, timers, this::completedReads, probe, this::announceChanges);
+    this.quorum =
+        new SlowMemberDetector(
+            ReadPath.QUORUM, timers, this::completedReads, probe, this::announceChanges);
     this.clock = new TickClock(timers, this);
+  }
+
+  private long completedReads() {
+    return local.completedReads() + quorum.completedReads();
   }
 
   private SlowMemberDetector detector(ReadPath path) {

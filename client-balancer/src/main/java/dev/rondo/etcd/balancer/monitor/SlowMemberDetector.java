@@ -14,8 +14,10 @@ import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ final class SlowMemberDetector {
   private final Scheduler scheduler;
   private final AtomicLong reads = new AtomicLong();
   private final Budget budget = new Budget(MoveLimits.HEDGES, reads::get);
+  private final LongSupplier readsOnAllPaths;
   private final BiConsumer<EndpointConnection, ReadPath> probe;
   private final Runnable onVerdicts;
   private List<EndpointConnection> connections = List.of();
@@ -59,11 +62,13 @@ final class SlowMemberDetector {
   SlowMemberDetector(
       ReadPath path,
       ContextTimers timers,
+      LongSupplier readsOnAllPaths,
       BiConsumer<EndpointConnection, ReadPath> probe,
       Runnable onVerdicts) {
     this.path = path;
     this.timers = timers;
     this.scheduler = timers.scheduler();
+    this.readsOnAllPaths = readsOnAllPaths;
     this.probe = probe;
     this.onVerdicts = onVerdicts;
     this.comparedAt = scheduler.nanoTime() - SlowLimits.REST;
@@ -72,6 +77,10 @@ final class SlowMemberDetector {
 
   void readCompleted() {
     reads.incrementAndGet();
+  }
+
+  long completedReads() {
+    return reads.get();
   }
 
   /**
@@ -113,13 +122,60 @@ final class SlowMemberDetector {
     }
     slow = members.stream().filter(MemberLatency::isSlow).toList();
     Timer.stop(next);
-    // A new member is compared on the local path even if there are no reads, because new watches
-    // are routed by the distance to each member.
-    if (comparison != null || !slow.isEmpty() || (hasNewMember && path == ReadPath.LOCAL)) {
+    if (comparison != null || !slow.isEmpty()) {
       comparison = null;
       pause = SlowLimits.ROUND;
       compareLater();
+    } else if (lacksDistances()) {
+      pause = SlowLimits.ROUND;
+      measureDistancesLater();
     }
+  }
+
+  private boolean lacksDistances() {
+    return hasNewMember && path == ReadPath.LOCAL;
+  }
+
+  private void measureDistancesLater() {
+    schedule(this::measureDistancesIfUseful, pause);
+    pause = Math.min(2 * pause, Limits.IDLE);
+  }
+
+  /**
+   * Compares a new member's distance with the other members' distances, if the requests so far
+   * suggest a difference that matters. Keeps checking at doubling intervals otherwise.
+   */
+  private void measureDistancesIfUseful() {
+    if (seemsAnyMemberDistant()) {
+      compare();
+    } else {
+      measureDistancesLater();
+    }
+  }
+
+  /**
+   * Judges by the shortest response times so far, which cost no extra probes. A small difference
+   * may be noise from the client's start, so it counts only if the application reads often, or
+   * after about a minute. If all responses have been slow, they show queues instead of distances.
+   */
+  private boolean seemsAnyMemberDistant() {
+    LongSummaryStatistics roundTrips =
+        connections.stream()
+            .flatMapToLong(each -> each.health().signs().confirmedRoundTrip().stream())
+            .summaryStatistics();
+    if (roundTrips.getCount() < 2) {
+      return false;
+    }
+    long shortest = roundTrips.getMin();
+    long margin =
+        isReadingOften() || pause == Limits.IDLE
+            ? SlowLimits.distantMargin(shortest)
+            : SlowLimits.stallMargin(shortest);
+    return shortest > SlowLimits.QUEUED || roundTrips.getMax() - shortest > margin;
+  }
+
+  private boolean isReadingOften() {
+    return readsOnAllPaths.getAsLong() >= SlowLimits.FEW_READS;
   }
 
   /**
@@ -143,6 +199,8 @@ final class SlowMemberDetector {
     if (isInDoubt || isRecheckDue) {
       compare();
       isCausedByReads = true;
+    } else if (lacksDistances() && isReadingOften() && seemsAnyMemberDistant()) {
+      compare();
     }
   }
 
@@ -168,6 +226,7 @@ final class SlowMemberDetector {
 
   private void compare() {
     hasNewMember = false;
+    Timer.stop(next);
     if (members.size() < 2) {
       return;
     }

@@ -50,6 +50,7 @@ public final class MemberProber {
   private @Nullable MemberReport identity; // the latest partial report, which needed a token
   private boolean isStatusInFlight;
   private boolean isStatusWithTokenInFlight;
+  private @Nullable Token tokenInFlight; // the token of that probe
   private boolean rosterNeedsToken;
   private boolean statusNeedsToken;
   private @Nullable Token lastStatusToken; // from the last status probe; null if that failed
@@ -175,11 +176,12 @@ public final class MemberProber {
    * flight.
    */
   public void tokenChanged() {
-    isStatusWithTokenInFlight = false;
+    isStatusWithTokenInFlight &= sender.token() == tokenInFlight;
   }
 
   private void requestStatusWithToken(Consumer<@Nullable MemberReport> then) {
     Token token = sender.token();
+    tokenInFlight = token;
     if (token == null) {
       sender.timers.context().execute(() -> then.accept(null));
       return;

@@ -84,6 +84,7 @@ public final class EndpointConnection {
   private volatile boolean isOpen = true; // until the subchannel is shut down
   private volatile boolean closesSocket; // once no attempt is left
   private volatile boolean hasGoneAway;
+  private volatile long usedAt; // see wasUsedSince
   private boolean isUnresponsive; // if true, ending also evicts calls, not only streams
   private boolean mayKeepWatches; // although the connection has ended
   private boolean isReady;
@@ -107,6 +108,7 @@ public final class EndpointConnection {
     this.netty = netty;
     this.inbound = new InboundTraffic(health);
     this.health = health;
+    this.usedAt = health.clock().nanoTime() - Limits.IDLE;
     this.onStreamFree = onStreamFree;
     this.pick = PickResult.withSubchannel(subchannel, new AttemptTracerFactory());
   }
@@ -263,9 +265,12 @@ public final class EndpointConnection {
     return attempts.size();
   }
 
-  /** Returns how many calls and streams have started on this connection, excluding probes. */
-  public int startedAttempts() {
-    return numbers.get();
+  /**
+   * Returns whether a call or a watch stream has started on this connection at or after {@code
+   * nanoTime}. Probes and lease renewals do not count.
+   */
+  public boolean wasUsedSince(long nanoTime) {
+    return usedAt - nanoTime >= 0;
   }
 
   public Iterable<AttemptStream> attempts() {
@@ -422,6 +427,10 @@ public final class EndpointConnection {
     AttemptStream stream = new AttemptStream(attempt, this, numbers.incrementAndGet());
     attempt.started(stream);
     numbered.put(stream.number(), stream);
+    MonitoredStream monitored = attempt.monitoredStream();
+    if (monitored == null || !monitored.isRenewal()) {
+      usedAt = stream.startNanos();
+    }
     if (attempt.kind() == CallAttempt.Kind.BLOCKING) {
       health.defragmentationStarted();
     }
@@ -480,7 +489,7 @@ public final class EndpointConnection {
     wasReady = true;
     permits = new StreamPermits(netty.maxStreams());
     netty.observeReads(inbound);
-    health.signs().responded(roundTrip.toNanos());
+    health.signs().identified(roundTrip.toNanos());
   }
 
   /**
