@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,12 +28,19 @@ import org.jspecify.annotations.Nullable;
  * also sends quorum probes (linearizable reads) to the other members. A successful quorum probe
  * shows that the leader is alive, so that writes can go through those members.
  *
+ * <p>A whole fleet of clients loses the leader at the same moment. So while no call needs the lost
+ * leader, this class asks only one member at a time, and postpones the quorum probes until an
+ * election would be over.
+ *
  * <p>Runs in gRPC's synchronization context, except for {@link #leaderId}.
  */
 public final class LeaderMonitor {
   private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
   private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
+
+  /** How long after the loss of the leader the other members have normally elected a new one. */
+  private static final Duration ELECTION = Duration.ofMillis(2500);
 
   /**
    * Slows down the probes during a long wait for a leader. The probe interval is the time waited so
@@ -101,7 +109,8 @@ public final class LeaderMonitor {
     }
     if (wasTermKnown) {
       health.leaderChanged(report.leaderId() != 0); // before the waiting writes are released
-      probeAll(); // the leader must confirm its role; at startup, all are probed anyway
+      // The leader must confirm its role. At startup, all members are probed anyway.
+      members.get().filter(other -> !report.equals(other.report())).forEach(this::probe);
     }
     if (report.leaderId() != 0) {
       lastTermWithLeader = Math.max(lastTermWithLeader, report.term());
@@ -169,7 +178,8 @@ public final class LeaderMonitor {
    * @param member the member's last report; null if it never reported
    */
   public void memberDisconnected(@Nullable MemberReport member) {
-    if (member != null && tracker.isLeader(member)) {
+    boolean wasLeader = member != null && tracker.isLeader(member);
+    if (wasLeader) {
       lostAt = timers.scheduler().nanoTime();
     }
     tracker.memberDisconnected(member);
@@ -179,7 +189,10 @@ public final class LeaderMonitor {
     if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
     }
-    probeAll(); // if the member is down, the other members will be the first to know
+    // After a crash of the leader, the other members have no news until they have held an election.
+    if (!wasLeader || tracker.isHandover() || isLeaderNeeded()) {
+      probeAll();
+    }
   }
 
   /**
@@ -240,7 +253,11 @@ public final class LeaderMonitor {
 
   /** Asks all connected members which member is the leader. */
   public void probeAll() {
-    members.get().forEach(member -> member.monitored().prober().leader());
+    members.get().forEach(this::probe);
+  }
+
+  private void probe(ConnectedMember member) {
+    member.monitored().prober().leader();
   }
 
   /**
@@ -315,11 +332,21 @@ public final class LeaderMonitor {
     if (isUrgent) {
       members.get().forEach(this::monitorIfLeader);
     }
-    probeAll();
-    if (isUrgent && tracker.isMissing()) {
-      members.get().forEach(member -> member.monitored().quorum().probe());
+    boolean isNeeded = isLeaderNeeded();
+    boolean isElectionDue = timers.scheduler().nanoTime() - lostAt < ELECTION.toNanos();
+    List<ConnectedMember> asked =
+        isNeeded || !tracker.isMissing() ? members.get().toList() : anyOne();
+    asked.forEach(this::probe);
+    if (isUrgent && tracker.isMissing() && (isNeeded || !isElectionDue)) {
+      asked.forEach(member -> member.monitored().quorum().probe());
     }
     update(isUrgent);
+  }
+
+  /** Returns one connected member, if there is any. A random choice spreads a fleet's probes. */
+  private List<ConnectedMember> anyOne() {
+    List<ConnectedMember> all = members.get().toList();
+    return all.isEmpty() ? all : List.of(all.get(timers.scheduler().random().nextInt(all.size())));
   }
 
   /**

@@ -39,11 +39,14 @@ sealed interface ConnectorPhase {
     /**
      * Returns whether the backoff may be extended to a total of {@code length}. At least two
      * healthy voting members must be connected, and no fewer than when the backoff started. The
-     * backoff is limited to a third of the member's downtime, and to {@link #MAX}.
+     * backoff is limited to the member's downtime, and to {@link #MAX}.
+     *
+     * @param isInUse whether the application has made calls during this backoff. The member could
+     *     take a share of those calls, so the backoff is then limited to a third of the downtime
      */
-    boolean mayLast(Duration length, long servingNow) {
+    boolean mayLast(Duration length, long servingNow, boolean isInUse) {
       return servingNow >= Math.max(2, servingVoters)
-          && length.compareTo(Durations.min(down.dividedBy(3), MAX)) <= 0;
+          && length.compareTo(Durations.min(down.dividedBy(isInUse ? 3 : 1), MAX)) <= 0;
     }
   }
 

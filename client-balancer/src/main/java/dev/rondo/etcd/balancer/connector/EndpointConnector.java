@@ -330,7 +330,10 @@ public final class EndpointConnector
    */
   private void stepEnded(ReconnectBackoff pause) {
     Duration step = backoff.longest();
-    if (pause.mayLast(scheduler.since(pause.start()).plus(step), context.servingVoters())) {
+    Duration length = scheduler.since(pause.start()).plus(step);
+    boolean isInUse =
+        context.members().get().anyMatch(member -> member.connection().wasUsedSince(pause.start()));
+    if (pause.mayLast(length, context.servingVoters(), isInUse)) {
       backOff(step, pause);
     } else {
       connect();

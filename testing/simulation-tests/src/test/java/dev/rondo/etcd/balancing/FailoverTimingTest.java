@@ -120,6 +120,15 @@ class FailoverTimingTest {
   @CsvSource({"1, 600", "2, 1000", "6, 2700", "60, 5100", "600, 5100", "602, 5100"})
   void theReconnectDelayGrowsWithTheDowntimeUpToFiveSeconds(int seconds, int millis) {
     restartFollowerAfter(ofSeconds(seconds));
+    kv.get("key");
+
+    assertThat(untilConnected()).isLessThan(ofMillis(millis));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1500", "2, 4000", "6, 5100", "600, 5100"})
+  void anIdleClientWaitsLongerToReconnectButAtMostFiveSeconds(int seconds, int millis) {
+    restartFollowerAfter(ofSeconds(seconds));
 
     assertThat(untilConnected()).isLessThan(ofMillis(millis));
   }
