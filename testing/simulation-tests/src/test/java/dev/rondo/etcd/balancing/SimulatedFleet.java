@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofMinutes;
 
+import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
@@ -15,6 +16,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
+import dev.rondo.etcd.wire.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +41,10 @@ final class SimulatedFleet implements AutoCloseable {
   private final KvClient operator = KvClient.over(connect());
   private int steps;
   private int requests;
+  private int statusRequests;
 
   SimulatedFleet(int size) {
-    cluster.members().forEach(member -> member.load().onRequest(request -> requests++));
+    cluster.members().forEach(member -> member.load().onRequest(this::count));
     for (int i = 0; i < size; i++) {
       Connection connection = connect();
       AsyncKvClient kv = KvClient.over(connection).async();
@@ -51,6 +54,16 @@ final class SimulatedFleet implements AutoCloseable {
           .registry("services/", Codec.utf8())
           .register("orders", "orders-" + i, "address");
     }
+  }
+
+  private void count(MessageLite request) {
+    requests++;
+    statusRequests += request instanceof StatusRequest ? 1 : 0;
+  }
+
+  /** Returns how many status requests have arrived per client since the start. */
+  double statusRequests() {
+    return (double) statusRequests / clients.size();
   }
 
   private Connection connect() {

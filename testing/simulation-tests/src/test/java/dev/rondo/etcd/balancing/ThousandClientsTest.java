@@ -45,8 +45,13 @@ class ThousandClientsTest {
   @Test
   void eachIdleClientMakesAboutOneCallASecond() {
     fleet.workFor(ofSeconds(2));
+    double earlier = fleet.statusRequests();
 
-    assertThat(fleet.workFor(ofSeconds(10))).isLessThan(12);
+    double requests = fleet.workFor(ofSeconds(10));
+
+    double alarmChecks = fleet.statusRequests() - earlier;
+    assertThat(alarmChecks).as("an alarm check every 5 s").isLessThan(2.1);
+    assertThat(requests - alarmChecks).as("watch heartbeats and two reads").isLessThan(12);
   }
 
   @Test
