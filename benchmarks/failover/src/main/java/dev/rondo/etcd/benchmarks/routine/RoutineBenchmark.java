@@ -25,8 +25,8 @@ public final class RoutineBenchmark {
       """
       options:
         --events=NAME,NAME     leader-pause, leader-cut-off, client-pause, short-pauses, leader-frozen, restarts,
-                               restarts-one-address, login, login-one-address, dead-member; all by default.
-                               The first two need root, ip and iptables
+                               restarts-one-address, login, login-one-address, dead-member, quiet-client.
+                               All by default. The first two need root, ip and iptables
         --clients=NAME,NAME    Rondo, jetcd; both by default
         --leases=700           how many the client keeps in the first two events
         --cut-off-seconds=60   for how long it cannot reach the leader
@@ -109,6 +109,7 @@ public final class RoutineBenchmark {
             new LoginScenarios(turn).restartMembers(fleet, restarts);
         case LOGIN, LOGIN_ONE_ADDRESS -> new LoginScenarios(turn).freezeFollower();
         case DEAD_MEMBER -> new CallScenarios(turn).killFollower();
+        case QUIET_CLIENT -> new QuietClientScenario(turn).run();
       }
       System.err.println(event + ", " + client.name() + ": " + turn.figures());
       return turn.figures();

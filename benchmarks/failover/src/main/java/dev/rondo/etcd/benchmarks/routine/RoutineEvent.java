@@ -18,7 +18,8 @@ enum RoutineEvent {
   RESTARTS_ONE_ADDRESS("rolling restarts, one address"),
   LOGIN("first login, a frozen follower, three endpoints"),
   LOGIN_ONE_ADDRESS("first login, a frozen follower, one address"),
-  DEAD_MEMBER("a follower is killed");
+  DEAD_MEMBER("a follower is killed"),
+  QUIET_CLIENT("a quiet client starts, and the leader is killed");
 
   private final String title;
 
@@ -42,7 +43,7 @@ enum RoutineEvent {
         EtcdBackend.any().cluster().members(3).flag("--bcrypt-cost=" + bcryptCost);
     if (this == LEADER_PAUSE || this == LEADER_CUT_OFF) {
       builder.partitionable().electionTimeout(Duration.ofMillis(2500));
-    } else if (this == DEAD_MEMBER) {
+    } else if (this == DEAD_MEMBER || this == QUIET_CLIENT) {
       builder.proxied();
     }
     return FrontedCluster.start(builder, Set.of(front()));
