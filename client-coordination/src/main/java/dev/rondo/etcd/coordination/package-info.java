@@ -9,6 +9,7 @@
  *   <li>{@code Contender} is one attempt to acquire a lock. It joins the queue and waits for its
  *       turn, within the time limits of its {@code ContenderTimer}.
  *   <li>{@code QueueRole} defines the key format, and which older keys a contender has to wait for.
+ *   <li>{@code mirror.QueueMirror} lets many contenders of one client wait on a single watch.
  *   <li>{@code QueueKey} detects the loss of a contender's key, and makes sure that the key is
  *       deleted in the end.
  *   <li>{@code LeftoverKeys} finds keys that a restore has brought back, or that a copy of the
