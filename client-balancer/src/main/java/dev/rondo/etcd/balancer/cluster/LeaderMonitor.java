@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * also sends quorum probes (linearizable reads) to the other members. A successful quorum probe
  * shows that the leader is alive, so that writes can go through those members.
  *
- * <p>A whole fleet of clients loses the leader at the same moment. So while no call needs the lost
- * leader, this class asks only one member at a time, and postpones the quorum probes until an
- * election would be over.
+ * <p>A whole fleet of clients loses the leader at the same moment. So unless a call needs the
+ * leader, the first probes wait until an election is likely to be over.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #leaderId}.
  */
@@ -39,8 +38,8 @@ public final class LeaderMonitor {
   private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
 
-  /** How long after the loss of the leader the other members have normally elected a new one. */
-  private static final Duration ELECTION = Duration.ofMillis(2500);
+  /** How long the other members typically need to replace a leader that has crashed. */
+  private static final Duration ELECTION = Duration.ofMillis(1500);
 
   /**
    * Slows down the probes during a long wait for a leader. The probe interval is the time waited so
@@ -178,8 +177,7 @@ public final class LeaderMonitor {
    * @param member the member's last report; null if it never reported
    */
   public void memberDisconnected(@Nullable MemberReport member) {
-    boolean wasLeader = member != null && tracker.isLeader(member);
-    if (wasLeader) {
+    if (member != null && tracker.isLeader(member)) {
       lostAt = timers.scheduler().nanoTime();
     }
     tracker.memberDisconnected(member);
@@ -189,9 +187,8 @@ public final class LeaderMonitor {
     if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
     }
-    // After a crash of the leader, the other members have no news until they have held an election.
-    if (!wasLeader || tracker.isHandover() || isLeaderNeeded()) {
-      probeAll();
+    if (!isTooEarlyToAsk()) {
+      probeAll(); // if the member is down, the other members will be the first to know
     }
   }
 
@@ -332,21 +329,24 @@ public final class LeaderMonitor {
     if (isUrgent) {
       members.get().forEach(this::monitorIfLeader);
     }
-    boolean isNeeded = isLeaderNeeded();
-    boolean isElectionDue = timers.scheduler().nanoTime() - lostAt < ELECTION.toNanos();
-    List<ConnectedMember> asked =
-        isNeeded || !tracker.isMissing() ? members.get().toList() : anyOne();
-    asked.forEach(this::probe);
-    if (isUrgent && tracker.isMissing() && (isNeeded || !isElectionDue)) {
-      asked.forEach(member -> member.monitored().quorum().probe());
+    if (!isTooEarlyToAsk()) {
+      probeAll();
+      if (isUrgent && tracker.isMissing()) {
+        members.get().forEach(member -> member.monitored().quorum().probe());
+      }
     }
     update(isUrgent);
   }
 
-  /** Returns one connected member, if there is any. A random choice spreads a fleet's probes. */
-  private List<ConnectedMember> anyOne() {
-    List<ConnectedMember> all = members.get().toList();
-    return all.isEmpty() ? all : List.of(all.get(timers.scheduler().random().nextInt(all.size())));
+  /**
+   * Returns whether the leader may have just crashed, and no call needs its successor. The other
+   * members have no news until they have held an election.
+   */
+  private boolean isTooEarlyToAsk() {
+    return tracker.isMissing()
+        && !tracker.isHandover()
+        && timers.scheduler().since(lostAt).compareTo(ELECTION) < 0
+        && !isLeaderNeeded();
   }
 
   /**

@@ -1065,6 +1065,14 @@ public record Limits(
     }
 
     /**
+     * Returns a {@link #distantMargin} that is 10 ms wider, for response times that were measured
+     * only once or twice, on a machine that may be busy.
+     */
+    public static long farMargin(long shortest) {
+      return NOISE + distantMargin(shortest);
+    }
+
+    /**
      * Returns by how much a slow member's shortest response time may exceed {@code shortest} for
      * that member to count as near again. The margin grows by a quarter of {@code shortest}, and is
      * at least 0.75 ms, at most 251 ms. It is smaller than {@link #distantMargin}, so that the

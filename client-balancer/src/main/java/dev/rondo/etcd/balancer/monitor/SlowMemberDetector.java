@@ -47,6 +47,8 @@ final class SlowMemberDetector {
   private @Nullable Timer next; // ends the current round, or starts the next comparison
   private boolean isCausedByReads; // whether reads have triggered the current comparison
   private boolean hasNewMember; // whether a member was added since the last comparison
+  private boolean hasLostMember; // at any time
+  private boolean hasReconnected; // whether a member was added after such a loss
   private int probes; // sent since no member was slow, or since a slow member last recovered
   private long pause = SlowLimits.ROUND; // delay before the next timer-driven comparison
   private long overdrawnRest; // least time between comparisons while the budget is overdrawn
@@ -109,7 +111,10 @@ final class SlowMemberDetector {
     if (serving.equals(connections)) {
       return;
     }
-    hasNewMember |= !connections.containsAll(serving);
+    boolean isAnyNew = !connections.containsAll(serving);
+    hasNewMember |= isAnyNew;
+    hasLostMember |= !serving.containsAll(connections);
+    hasReconnected |= isAnyNew && hasLostMember;
     connections.stream()
         .filter(connection -> !serving.contains(connection))
         .forEach(gone -> gone.health().latency(path).markQuick());
@@ -144,9 +149,10 @@ final class SlowMemberDetector {
   /**
    * Compares a new member's distance with the other members' distances, if the requests so far
    * suggest a difference that matters. Keeps checking at doubling intervals otherwise.
+   * After a reconnect, the times on the older connections may be outdated, so they are not used.
    */
   private void measureDistancesIfUseful() {
-    if (seemsAnyMemberDistant()) {
+    if (hasReconnected || seemsAnyMemberDistant()) {
       compare();
     } else {
       measureDistancesLater();
@@ -170,7 +176,7 @@ final class SlowMemberDetector {
     long margin =
         isReadingOften() || pause == Limits.IDLE
             ? SlowLimits.distantMargin(shortest)
-            : SlowLimits.stallMargin(shortest);
+            : SlowLimits.farMargin(shortest);
     return shortest > SlowLimits.QUEUED || roundTrips.getMax() - shortest > margin;
   }
 
