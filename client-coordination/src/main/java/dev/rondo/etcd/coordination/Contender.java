@@ -84,6 +84,7 @@ final class Contender<H extends HeldLock> {
   private List<KeyValue> ahead = List.of(); // the older keys when the first wait began
   private @Nullable QueueMirror mirror; // null unless the contender is exclusive and may wait
   private int maxKeysByName = MAX_KEYS_BY_NAME;
+  private boolean isOldest; // whether the mirror has shown that no key is ahead
   private boolean isHolding;
 
   private Contender(
@@ -300,7 +301,7 @@ final class Contender<H extends HeldLock> {
 
   private void awaitOn(QueueMirror shared, QueueKey own, long keysAhead) {
     if (keysAhead == 0) {
-      holdUnlessEnded(own);
+      decide(own, List.of(), own.created());
     } else if (!outcome.isDone()) {
       timer.beginWait(() -> wakeUp(own));
       shared.add(
@@ -309,15 +310,18 @@ final class Contender<H extends HeldLock> {
               own.created(),
               own.session().lease(),
               keysAhead,
-              () -> holdUnlessEnded(own),
+              () -> takeTurn(own),
               () -> wakeUp(own)));
     }
   }
 
-  private void holdUnlessEnded(QueueKey own) {
-    if (!outcome.isDone()) {
-      hold(own);
-    }
+  /**
+   * Reads the contender's own key, once the mirror has no older key. The mirror's events may be
+   * late, so the key may have been deleted since, and another contender may hold the lock.
+   */
+  private void takeTurn(QueueKey own) {
+    isOldest = true;
+    wakeUp(own);
   }
 
   private void notJoined(QueueKey own, Throwable failure, boolean onlyIfFree) {
@@ -376,7 +380,8 @@ final class Contender<H extends HeldLock> {
    * keys that were ahead before.
    */
   private void check(QueueKey own) {
-    boolean isByName = reader.isCrowded() && !ahead.isEmpty() && ahead.size() <= maxKeysByName;
+    boolean isByName =
+        isOldest || (reader.isCrowded() && !ahead.isEmpty() && ahead.size() <= maxKeysByName);
     List<Op> reads = new ArrayList<>(List.of(Op.get(own.key())));
     if (isByName) {
       ahead.forEach(older -> reads.add(Op.get(older.key())));
@@ -394,7 +399,10 @@ final class Contender<H extends HeldLock> {
               if (outcome.isDone()) {
                 return;
               }
-              if (isByName && failure instanceof EtcdException e && e.code() == Code.TOO_MANY_OPS) {
+              if (isByName
+                  && !isOldest
+                  && failure instanceof EtcdException e
+                  && e.code() == Code.TOO_MANY_OPS) {
                 maxKeysByName = 0;
                 check(own);
               } else if (failure != null) {

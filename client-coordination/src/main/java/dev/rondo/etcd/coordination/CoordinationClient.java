@@ -74,7 +74,7 @@ public final class CoordinationClient {
             tasks,
             connection.executor(),
             new SessionSource(new SharedSessions(connection, tasks), leases, TTL, null),
-            new QueueMirrors(tasks.scheduler()),
+            new QueueMirrors(tasks),
             null,
             Bytes.EMPTY);
     return new CoordinationClient(recipes, leases);

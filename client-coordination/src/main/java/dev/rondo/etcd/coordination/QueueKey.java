@@ -1,14 +1,12 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
-import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.holder.LossNotifier;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -167,10 +165,8 @@ final class QueueKey {
    * has finished.
    */
   void remove(CompletableFuture<Void> attempted) {
-    Duration timeout =
-        Durations.max(recipes.kv().settings().timeout(), CallSettings.DEFAULT.timeout());
     var unused =
-        delete(recipes.background().with(settings -> settings.timeout(timeout)))
+        delete(recipes.backgroundWithLongTimeout())
             .handle((deleted, failure) -> attempted.complete(null));
   }
 

@@ -106,7 +106,7 @@ final class QueueReader {
 
   /** Returns what a mirror of the queue of {@code role} needs. */
   static QueueSource source(Recipes recipes, QueueRole role) {
-    AsyncKvClient kv = recipes.background();
+    AsyncKvClient kv = recipes.backgroundWithLongTimeout();
     return new QueueSource(
         kv,
         () -> new QueueReader(recipes, role, role.keys(), kv::get).readAll(0),

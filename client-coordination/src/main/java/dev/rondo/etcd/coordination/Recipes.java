@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.observer.CallStart;
@@ -89,6 +90,15 @@ record Recipes(
    */
   AsyncKvClient stepsOf(ObservedCall call) {
     return call.isOpen() ? background.with(call::addTo) : background;
+  }
+
+  /**
+   * Returns the background client with at least the default call timeout, for calls that other
+   * contenders depend on.
+   */
+  AsyncKvClient backgroundWithLongTimeout() {
+    Duration timeout = Durations.max(kv.settings().timeout(), CallSettings.DEFAULT.timeout());
+    return background.with(settings -> settings.timeout(timeout));
   }
 
   /**

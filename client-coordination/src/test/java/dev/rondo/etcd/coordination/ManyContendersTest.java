@@ -9,10 +9,12 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.RequestCounter;
-import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -36,12 +38,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests on simulated time the contenders of one client that wait on a mirror of the queue. */
 class ManyContendersTest extends TwoProcesses {
-  private final RequestCounter transactions = RequestCounter.ofCalls(KVGrpc.getTxnMethod());
+  private final RequestCounter transactions =
+      RequestCounter.ofMessages(TxnRequest.class::isInstance);
   private final EventDropper dropper = new EventDropper();
+  private final SimulatedProcess busyProcess = cluster.newProcess();
   private final CoordinationClient busy =
       CoordinationClient.over(
           cluster.connect(
-              cluster.newProcess(),
+              busyProcess,
               Connection.builder()
                   .grpc(
                       GrpcTuning.builder()
@@ -50,7 +54,7 @@ class ManyContendersTest extends TwoProcesses {
                           .build())));
 
   @Test
-  void theLockChangesHandsInOrderWithoutARead() {
+  void theLockChangesHandsInOrderWithoutReadingTheQueue() {
     HeldLock held = second.lock("a").acquire(FOREVER);
     List<CompletableFuture<HeldLock>> waiting = queueTogether(20);
     assertThat(watchedKeys()).containsOnlyOnce("a/").hasSize(2); // the other is the holder's
@@ -59,7 +63,10 @@ class ManyContendersTest extends TwoProcesses {
     held.close();
 
     assertServedInOrder(waiting);
-    assertThat(transactions.count()).isZero();
+    assertThat(transactions.messages())
+        .hasSize(20)
+        .map(TxnRequest.class::cast)
+        .allMatch(read -> read.getSuccessCount() == 1, "reads only the contender's own key");
     assertThat(watchedKeys()).isEmpty();
   }
 
@@ -114,6 +121,72 @@ class ManyContendersTest extends TwoProcesses {
   }
 
   @Test
+  void lateEventsDoNotLetAWaiterHoldAfterItsKeyWasDeleted() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+    busyProcess.links().forEach(NetworkLink::block);
+
+    held.close();
+    kv.delete(KeyRange.prefix("a/"));
+    second.lock("a").acquire(FOREVER);
+    busyProcess.links().forEach(NetworkLink::heal);
+    cluster.advance(MOMENT);
+
+    assertThat(waiting).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void aWaiterIsServedIfTheEventForItsOwnKeyIsLost() {
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+
+    dropper.isDropping = true;
+    waiting.add(queueFor(busy.lock("a")));
+    dropper.isDropping = false;
+
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void waitersAreServedIfTheEventForAnEarlierReleaseIsLost() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    CompletableFuture<HeldLock> next = queueFor(second.lock("a"));
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+    dropper.isDropping = true;
+    held.close();
+    cluster.advance(MOMENT);
+    dropper.isDropping = false;
+
+    next.join().close();
+
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void waitersOutlastALossOfQuorumThatIsLongerThanTheCallTimeout() {
+    HeldLock held = second.withTtl(FOREVER).lock("a").acquire(FOREVER);
+    Lock lock = busy.withTtl(FOREVER).lock("a");
+    List<CompletableFuture<Optional<HeldLock>>> waiting =
+        Stream.generate(() -> lock.tryAcquireAsync(FOREVER)).limit(6).toList();
+    cluster.advance(ofSeconds(1));
+    SimulatedMember watched = mirrorsMember();
+    SimulatedMember other =
+        cluster.members().stream()
+            .filter(member -> !member.equals(watched))
+            .findFirst()
+            .orElseThrow();
+
+    watched.kill();
+    other.kill();
+    cluster.advance(ofSeconds(25));
+    cluster.members().forEach(SimulatedMember::heal);
+    cluster.advance(ofSeconds(5));
+    held.close();
+
+    assertServedInOrder(
+        waiting.stream().map(each -> each.thenApply(Optional::orElseThrow)).toList());
+  }
+
+  @Test
   void aForeignKeyDoesNotBlockTheWaiters() {
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
 
@@ -137,9 +210,7 @@ class ManyContendersTest extends TwoProcesses {
     HeldLock held = second.lock("a").acquire(FOREVER);
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
 
-    cluster.members().stream()
-        .filter(member -> member.watchedKeys().contains("a/"))
-        .forEach(SimulatedMember::kill);
+    mirrorsMember().kill();
     cluster.advance(ofSeconds(4));
 
     assertThat(watchedKeys()).containsOnlyOnce("a/");
@@ -252,6 +323,13 @@ class ManyContendersTest extends TwoProcesses {
         .filter(key -> !key.lease().isNone())
         .sorted(Comparator.comparing(KeyValue::createRevision))
         .toList();
+  }
+
+  private SimulatedMember mirrorsMember() {
+    return cluster.members().stream()
+        .filter(member -> member.watchedKeys().contains("a/"))
+        .findFirst()
+        .orElseThrow();
   }
 
   private List<String> watchedKeys() {

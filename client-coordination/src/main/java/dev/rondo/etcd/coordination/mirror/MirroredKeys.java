@@ -59,7 +59,11 @@ final class MirroredKeys {
   }
 
   Optional<Bytes> oldest() {
-    return entries.keySet().stream().findFirst();
+    return entries.isEmpty() ? Optional.empty() : Optional.of(entries.keySet().iterator().next());
+  }
+
+  boolean isOldest(Bytes key) {
+    return oldest().filter(key::equals).isPresent();
   }
 
   /** Returns whether the changes so far include the creation of the waiter's key. */

@@ -2,7 +2,7 @@ package dev.rondo.etcd.coordination.mirror;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -14,11 +14,11 @@ public final class QueueMirrors {
   /** Includes the namespace separately, because a mirror stores its keys without the namespace. */
   private record QueueId(Bytes namespace, KeyRange keys) {}
 
-  private final Scheduler scheduler;
+  private final TaskLoop tasks;
   private final Map<QueueId, QueueMirror> mirrors = new HashMap<>();
 
-  public QueueMirrors(Scheduler scheduler) {
-    this.scheduler = scheduler;
+  public QueueMirrors(TaskLoop tasks) {
+    this.tasks = tasks;
   }
 
   /**
@@ -29,7 +29,7 @@ public final class QueueMirrors {
     QueueMirror mirror =
         mirrors.computeIfAbsent(
             new QueueId(namespace, keys),
-            id -> new QueueMirror(scheduler, keys, () -> mirrors.remove(id)));
+            id -> new QueueMirror(tasks, keys, () -> mirrors.remove(id)));
     mirror.enter();
     return mirror;
   }

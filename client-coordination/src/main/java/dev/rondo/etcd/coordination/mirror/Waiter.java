@@ -9,7 +9,7 @@ import dev.rondo.etcd.api.Revision;
  * of the two callbacks, at most once.
  *
  * @param keysAhead how many keys etcd counted in the queue just before it put {@code key}
- * @param onTurn runs when {@code key} has become the oldest key, so the contender holds the lock
+ * @param onTurn runs when {@code key} has become the oldest key, so no other contender is ahead
  * @param onDoubt runs if the mirror cannot tell, so the contender has to read the queue itself
  */
 public record Waiter(
