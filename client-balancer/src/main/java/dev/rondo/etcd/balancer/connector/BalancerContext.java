@@ -63,13 +63,19 @@ public record BalancerContext(
   }
 
   /**
-   * Returns the number of healthy voting members that are connected. A member does not count while the client is checking whether it still responds, because a member gets no verdict if all members fall silent together. Returns 0 if the leader is
-   * known but not connected, so that the client then reconnects without a long backoff.
+   * Returns the number of healthy voting members that are connected. A member does not count while
+   * the client is checking whether it still responds, because a member gets no verdict if all
+   * members fall silent together. Returns 0 if the leader is known but not connected, so that the
+   * client then reconnects without a long backoff.
    */
   long servingVoters() {
     long leader = leaders.leaderId();
     return leader != 0 && !isConnectedTo(leader)
         ? 0
-        : members.get().filter(member -> member.monitored().isHealthyVoter()).filter(member -> !member.connection().health().isProbed()).count();
+        : members
+            .get()
+            .filter(member -> member.monitored().isHealthyVoter())
+            .filter(member -> !member.connection().health().isProbed())
+            .count();
   }
 }

@@ -36,6 +36,10 @@ sealed interface ConnectorPhase {
   record ReconnectBackoff(long start, Duration down, long servingVoters) {
     private static final Duration MAX = Duration.ofSeconds(5);
 
+    // A member that is back after a quick restart is connected again within a second.
+    private static final Duration QUICK_RESTART = Duration.ofSeconds(2);
+    private static final Duration MAX_DURING_QUICK_RESTART = Duration.ofMillis(900);
+
     /**
      * Returns whether the backoff may be extended to a total of {@code length}. At least two
      * healthy voting members must be connected, and no fewer than when the backoff started. The
@@ -45,8 +49,10 @@ sealed interface ConnectorPhase {
      *     take a share of those calls, so the backoff is then limited to a third of the downtime
      */
     boolean mayLast(Duration length, long servingNow, boolean isInUse) {
+      Duration longest = isInUse ? down.dividedBy(3) : down;
+      Duration max = down.compareTo(QUICK_RESTART) <= 0 ? MAX_DURING_QUICK_RESTART : MAX;
       return servingNow >= Math.max(2, servingVoters)
-          && length.compareTo(Durations.min(down.dividedBy(isInUse ? 3 : 1), MAX)) <= 0;
+          && length.compareTo(Durations.min(longest, max)) <= 0;
     }
   }
 

@@ -148,8 +148,8 @@ final class SlowMemberDetector {
 
   /**
    * Compares a new member's distance with the other members' distances, if the requests so far
-   * suggest a difference that matters. Keeps checking at doubling intervals otherwise.
-   * After a reconnect, the times on the older connections may be outdated, so they are not used.
+   * suggest a difference that matters. Keeps checking at doubling intervals otherwise. After a
+   * reconnect, the times on the older connections may be outdated, so they are not used.
    */
   private void measureDistancesIfUseful() {
     if (hasReconnected || seemsAnyMemberDistant()) {

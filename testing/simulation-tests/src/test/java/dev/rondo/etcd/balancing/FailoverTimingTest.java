@@ -126,7 +126,7 @@ class FailoverTimingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1500", "2, 4000", "6, 5100", "600, 5100"})
+  @CsvSource({"1, 1000", "2, 3000", "6, 5100", "600, 5100"})
   void anIdleClientWaitsLongerToReconnectButAtMostFiveSeconds(int seconds, int millis) {
     restartFollowerAfter(ofSeconds(seconds));
 

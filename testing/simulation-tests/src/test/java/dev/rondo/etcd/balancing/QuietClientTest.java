@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
@@ -85,6 +86,50 @@ class QuietClientTest {
     cluster.advance(ofMillis(afterMillis));
 
     assertThat(cluster.time(() -> kv.put("key", "value"))).isLessThan(ofMillis(100));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4_000, 5_000, 6_000, 7_000, 20_000})
+  void aShortLeaseSurvivesIfOnlyAMemberThatHasJustRestartedIsReachable(int downMillis) {
+    Connection connection = process.connect(Connection.builder().user("shop", "shop"));
+    KeptLease lease = LeaseClient.over(connection).keep(ofSeconds(3));
+    cluster.advance(ofSeconds(5));
+    follower.kill();
+    cluster.advance(ofMillis(downMillis));
+    follower.heal();
+    cluster.advance(ofMillis(600));
+
+    cluster.members().stream()
+        .filter(member -> !member.equals(follower))
+        .forEach(member -> process.link(member).block());
+    cluster.advance(ofSeconds(10));
+
+    assertThat(cluster.consensus().hasLease(lease.id().value())).isTrue();
+  }
+
+  @Test
+  void aLostQuorumIsReportedSoonWithoutCalls() {
+    Connection connection = process.connect(Connection.builder().user("shop", "shop"));
+    KvClient.over(connection).get("key");
+    cluster.advance(ofSeconds(5));
+
+    follower.isolate();
+    cluster.leader().kill();
+    cluster.advance(ofMillis(2_100));
+
+    assertThat(connection.outageReason()).get().asString().contains("no leader");
+  }
+
+  @Test
+  void aMemberThatHasBecomeFarIsFoundAfterAReconnect() {
+    Connection connection = start();
+    cluster.advance(ofSeconds(5));
+    follower.delayClients(ofMillis(80));
+
+    process.link(cluster.followers().get(1)).cut();
+    cluster.advance(ofSeconds(2));
+
+    assertThat(slowMembers(connection)).isOne();
   }
 
   @Test
