@@ -310,6 +310,7 @@ final class Contender<H extends HeldLock> {
               own.created(),
               own.session().lease(),
               keysAhead,
+              () -> decide(own, List.of(), own.created()),
               () -> takeTurn(own),
               () -> wakeUp(own)));
     }
@@ -498,7 +499,7 @@ final class Contender<H extends HeldLock> {
       isHolding = outcome.complete(Optional.of(held));
       if (isHolding) {
         var unused = own.loss().thenRun(() -> recipes.heldLocks().remove(held));
-        own.watchForLoss();
+        own.startHolding();
       } else {
         recipes.heldLocks().remove(held);
       }

@@ -5,15 +5,19 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.holder.LossNotifier;
+import dev.rondo.etcd.coordination.mirror.Handover;
 import dev.rondo.etcd.kv.AsyncKvClient;
-import dev.rondo.etcd.kv.DeleteResult;
+import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.RangeResult;
+import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,7 @@ final class QueueKey {
   private @Nullable Timer watchTimer;
   private boolean mayExist;
   private boolean mayAppearLater;
+  private boolean mayHandOver; // true from an exclusive acquisition until the first deletion
   private boolean isRemoved;
 
   QueueKey(Recipes recipes, Session session, QueueRole role) {
@@ -178,11 +183,40 @@ final class QueueKey {
       return CompletableFuture.completedFuture(null);
     }
     AsyncKvClient client = kv.with(settings -> settings.idempotent(true));
-    return client.delete(key).whenComplete((deleted, failure) -> removed(client, deleted, failure));
+    Optional<Handover> handover =
+        mayHandOver
+            ? recipes.mirrors().startHandover(recipes.prefix(), role.keys(), key)
+            : Optional.empty();
+    mayHandOver = false;
+    return handover.isPresent() ? handOver(client, handover.get()) : deleteAlone(client);
+  }
+
+  private CompletableFuture<?> deleteAlone(AsyncKvClient client) {
+    return client
+        .delete(key)
+        .whenComplete(
+            (deleted, failure) ->
+                removed(client, deleted == null ? null : deleted.header(), failure));
+  }
+
+  private CompletableFuture<?> handOver(AsyncKvClient client, Handover handover) {
+    return client
+        .txn(Txn.of(Op.delete(key), Op.get(handover.successor())))
+        .handle(
+            (result, failure) -> {
+              handover.onEnd().accept(result == null ? null : result.get(1));
+              if (failure instanceof EtcdException known
+                  && known.code().category() != Code.Category.RETRY_LATER) {
+                return deleteAlone(client); // for example, a full store may allow only deletions
+              }
+              removed(client, result == null ? null : result.header(), failure);
+              return CompletableFuture.completedFuture(null);
+            })
+        .thenCompose(rest -> rest);
   }
 
   private void removed(
-      AsyncKvClient client, @Nullable DeleteResult deleted, @Nullable Throwable failure) {
+      AsyncKvClient client, @Nullable ResponseHeader deleted, @Nullable Throwable failure) {
     if (!session.isAlive()) {
       return; // the key is deleted with the lease
     }
@@ -193,7 +227,7 @@ final class QueueKey {
     } else if (deleted == null) {
       later(this::remove);
     } else if (mayAppearLater) {
-      Revision next = deleted.header().revision().next();
+      Revision next = deleted.revision().next();
       watches.add(
           client,
           KeyRange.key(key),
@@ -201,7 +235,7 @@ final class QueueKey {
           WatchEvent.Put.class::isInstance,
           cause -> remove());
     } else {
-      session.remove(this, deleted.header().revision());
+      session.remove(this, deleted.revision());
     }
   }
 
@@ -210,10 +244,12 @@ final class QueueKey {
   }
 
   /**
-   * Starts watching the key after a short delay, to detect that somebody else has removed it: by
-   * deleting it, by revoking its lease, or by restoring a backup.
+   * Called once the contender holds the lock. Starts watching the key after a short delay, to
+   * detect that somebody else has removed it: by deleting it, by revoking its lease, or by
+   * restoring a backup.
    */
-  void watchForLoss() {
+  void startHolding() {
+    mayHandOver = role.isExclusive();
     watchAfter(WATCH_DELAY);
   }
 

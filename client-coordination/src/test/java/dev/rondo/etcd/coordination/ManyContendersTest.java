@@ -64,9 +64,11 @@ class ManyContendersTest extends TwoProcesses {
 
     assertServedInOrder(waiting);
     assertThat(transactions.messages())
+        .as("the first waiter reads its own key, and each holder reads the next key as it releases")
         .hasSize(20)
         .map(TxnRequest.class::cast)
-        .allMatch(read -> read.getSuccessCount() == 1, "reads only the contender's own key");
+        .flatMap(TxnRequest::getSuccessList)
+        .allMatch(op -> op.getRequestRange().getRangeEnd().isEmpty());
     assertThat(watchedKeys()).isEmpty();
   }
 
@@ -136,6 +138,42 @@ class ManyContendersTest extends TwoProcesses {
   }
 
   @Test
+  void aHandoverWithinTheClientNeedsNoWatchEvent() {
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+    dropper.isDropping = true;
+
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aHandoverSkipsAWaiterWhoseKeyWasDeletedUnnoticed() {
+    List<CompletableFuture<HeldLock>> waiting = queueInOrder(6);
+    dropper.isDropping = true;
+    kv.delete(queue().get(1).key());
+    cluster.advance(MOMENT);
+    dropper.isDropping = false;
+
+    cluster.await(waiting.remove(0)).close();
+    cluster.advance(MOMENT);
+
+    assertThat(waiting.remove(0)).isCompletedExceptionally();
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aWaiterThatIsCancelledDuringItsHandoverPassesTheLockOn() {
+    List<CompletableFuture<HeldLock>> waiting = queueInOrder(6);
+    busyProcess.links().forEach(NetworkLink::block);
+    var unused = cluster.await(waiting.remove(0)).closeAsync();
+    cluster.advance(ofMillis(10));
+
+    waiting.remove(0).cancel(true);
+    busyProcess.links().forEach(NetworkLink::heal);
+
+    assertServedInOrder(waiting);
+  }
+
+  @Test
   void aWaiterIsServedIfTheEventForItsOwnKeyIsLost() {
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
 
@@ -156,7 +194,7 @@ class ManyContendersTest extends TwoProcesses {
     cluster.advance(MOMENT);
     dropper.isDropping = false;
 
-    next.join().close();
+    cluster.await(next).close();
 
     assertServedInOrder(waiting);
   }
@@ -299,6 +337,19 @@ class ManyContendersTest extends TwoProcesses {
       attempts.add(busy.lock("a").acquireAsync(FOREVER));
     }
     cluster.advance(ofSeconds(1));
+    return attempts;
+  }
+
+  /**
+   * Returns attempts in the order of their keys. The first holds, and the others use the mirror.
+   */
+  private List<CompletableFuture<HeldLock>> queueInOrder(int count) {
+    List<CompletableFuture<HeldLock>> openers = queueTogether(4);
+    List<CompletableFuture<HeldLock>> attempts = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      attempts.add(queueFor(busy.lock("a")));
+    }
+    assertServedInOrder(openers);
     return attempts;
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +61,17 @@ final class MirroredKeys {
 
   Optional<Bytes> oldest() {
     return entries.isEmpty() ? Optional.empty() : Optional.of(entries.keySet().iterator().next());
+  }
+
+  /** Returns the key directly behind {@code key} in the queue. */
+  Optional<Bytes> after(Bytes key) {
+    Iterator<Bytes> keys = entries.keySet().iterator();
+    while (keys.hasNext()) {
+      if (keys.next().equals(key) && keys.hasNext()) {
+        return Optional.of(keys.next());
+      }
+    }
+    return Optional.empty();
   }
 
   boolean isOldest(Bytes key) {

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.kv.RangeResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -48,6 +49,7 @@ public final class QueueMirror {
   private final Set<Waiter> unconfirmed = new LinkedHashSet<>(); // their keys have not arrived yet
   private int contenders; // includes contenders that do not wait on the mirror
   private @Nullable QueueFollower follower; // null while the mirror is closed
+  private @Nullable Waiter successor; // null unless a handover is in flight
   private long closedUntil;
 
   QueueMirror(TaskLoop tasks, KeyRange range, Runnable onUnused) {
@@ -89,7 +91,7 @@ public final class QueueMirror {
     }
     waiters.put(waiter.key(), waiter);
     unconfirmed.add(waiter);
-    follower.keys().ifPresent(this::serveWaiters);
+    keys().ifPresent(this::serveWaiters);
   }
 
   /** Removes the waiter with this key, if there is one, without running its callbacks. */
@@ -99,9 +101,37 @@ public final class QueueMirror {
 
   /** Returns the key that the waiter with the key {@code own} is waiting for, if that is known. */
   public Optional<Bytes> holderAheadOf(Bytes own) {
-    return follower == null || !waiters.containsKey(own)
-        ? Optional.empty()
-        : follower.keys().flatMap(MirroredKeys::oldest);
+    return waiters.containsKey(own) ? keys().flatMap(MirroredKeys::oldest) : Optional.empty();
+  }
+
+  /** See {@link QueueMirrors#startHandover}. */
+  Optional<Handover> startHandover(Bytes holder) {
+    return keys()
+        .flatMap(keys -> keys.after(holder).map(waiters::get).filter(keys::confirms))
+        .map(this::startHandover);
+  }
+
+  private Handover startHandover(Waiter next) {
+    successor = next;
+    return new Handover(next.key(), found -> endHandover(next, found));
+  }
+
+  private void endHandover(Waiter next, @Nullable RangeResult found) {
+    if (next.equals(successor)) {
+      successor = null;
+    }
+    if (found == null || !waiters.containsKey(next.key())) {
+      keys().ifPresent(this::serveWaiters);
+    } else if (found.kvs().stream().anyMatch(next::owns)) {
+      remove(next.key());
+      next.onHandover().run();
+    } else {
+      close();
+    }
+  }
+
+  private Optional<MirroredKeys> keys() {
+    return follower == null ? Optional.empty() : follower.keys();
   }
 
   /** Verifies the waiters whose keys should have arrived, and serves the oldest key's waiter. */
@@ -114,7 +144,7 @@ public final class QueueMirror {
       return;
     }
     Waiter next = keys.oldest().map(waiters::get).filter(keys::confirms).orElse(null);
-    if (next != null) {
+    if (next != null && !next.equals(successor)) {
       remove(next.key());
       next.onTurn().run();
     }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Holds one {@link QueueMirror} for each lock that the contenders of a client are trying to
@@ -32,5 +33,15 @@ public final class QueueMirrors {
             id -> new QueueMirror(tasks, keys, () -> mirrors.remove(id)));
     mirror.enter();
     return mirror;
+  }
+
+  /**
+   * Starts a handover if the next contender in the queue {@code keys} waits on a mirror here.
+   *
+   * @param holder the key of an exclusive holder, which proves that all older keys are gone
+   */
+  public Optional<Handover> startHandover(Bytes namespace, KeyRange keys, Bytes holder) {
+    return Optional.ofNullable(mirrors.get(new QueueId(namespace, keys)))
+        .flatMap(mirror -> mirror.startHandover(holder));
   }
 }

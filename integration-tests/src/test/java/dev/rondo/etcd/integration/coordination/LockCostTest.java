@@ -33,7 +33,7 @@ class LockCostTest {
   }
 
   @Test
-  void anUncontendedLockCostsTwoCallsAndAWaiterThree() {
+  void anUncontendedLockAndEachOfManyWaitersCostTwoCalls() {
     RequestCounter calls = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
     RequestCounter gets = RequestCounter.ofCalls(KVGrpc.getRangeMethod());
     RequestCounter currentGets = getsAt(revision -> revision == 0);
@@ -72,8 +72,9 @@ class LockCostTest {
       held.close();
       waiters.forEach(CompletableFuture::join);
 
-      // one to join the queue, one when the predecessor has left, one to release
-      assertThat(calls.count() - gets.count()).isEqualTo(3 * WAITERS + 1);
+      // One to join the queue and one to release. The first three waiters have no mirror yet, and
+      // read the queue when their predecessor has left.
+      assertThat(calls.count() - gets.count()).isBetween(2 * WAITERS + 1, 2 * WAITERS + 5);
       Timed.check(
           () ->
               assertThat(currentGets.count())
