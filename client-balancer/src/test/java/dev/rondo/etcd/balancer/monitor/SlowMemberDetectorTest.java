@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
-import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.PickRequest;
@@ -40,8 +39,7 @@ class SlowMemberDetectorTest {
   private final EndpointConnection c = FakeConnections.ready(new MemberHealth(context));
   private final Map<EndpointConnection, Integer> delays = new HashMap<>(); // in milliseconds
   private final SlowMemberDetector detector =
-      new SlowMemberDetector(
-          ReadPath.QUORUM, fakes.timers, () -> SlowLimits.FEW_READS, this::probe, () -> {});
+      new SlowMemberDetector(ReadPath.QUORUM, fakes.timers, () -> 0, this::probe, () -> {});
   private int probes;
 
   @BeforeEach
@@ -194,9 +192,11 @@ class SlowMemberDetectorTest {
   @Test
   void theFirstReadComparesNewMembersIfOneIsDistant() {
     delays.put(a, 20);
-    new SlowMemberDetector(
-            ReadPath.LOCAL, fakes.timers, () -> SlowLimits.FEW_READS, this::probe, () -> {})
-        .update(List.of(a, b, c));
+    var local =
+        new SlowMemberDetector(ReadPath.LOCAL, fakes.timers, () -> 0, this::probe, () -> {});
+    local.update(List.of(a, b, c));
+    local.update(List.of(b, c));
+    local.update(List.of(a, b, c)); // after a reconnect, the distances are always compared
     time.advance(ofSeconds(1));
     assertThat(latency(a).isSlow()).isFalse();
 
