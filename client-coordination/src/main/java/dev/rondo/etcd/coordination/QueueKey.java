@@ -12,9 +12,8 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.holder.LossNotifier;
 import dev.rondo.etcd.coordination.mirror.Handover;
 import dev.rondo.etcd.kv.AsyncKvClient;
-import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
-import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.time.Duration;
 import java.util.Optional;
@@ -191,7 +190,7 @@ final class QueueKey {
     return handover.isPresent() ? handOver(client, handover.get()) : deleteAlone(client);
   }
 
-  private CompletableFuture<?> deleteAlone(AsyncKvClient client) {
+  private CompletableFuture<DeleteResult> deleteAlone(AsyncKvClient client) {
     return client
         .delete(key)
         .whenComplete(
@@ -200,19 +199,21 @@ final class QueueKey {
   }
 
   private CompletableFuture<?> handOver(AsyncKvClient client, Handover handover) {
-    return client
-        .txn(Txn.of(Op.delete(key), Op.get(handover.successor())))
-        .handle(
-            (result, failure) -> {
-              handover.onEnd().accept(result == null ? null : result.get(1));
-              if (failure instanceof EtcdException known
-                  && known.code().category() != Code.Category.RETRY_LATER) {
-                return deleteAlone(client); // for example, a full store may allow only deletions
-              }
-              removed(client, result == null ? null : result.header(), failure);
-              return CompletableFuture.completedFuture(null);
-            })
-        .thenCompose(rest -> rest);
+    CompletableFuture<Boolean> isRejected =
+        client
+            .txn(handover.txn())
+            .handle(
+                (result, failure) -> {
+                  handover.onEnd().accept(result);
+                  if (failure instanceof EtcdException known
+                      && known.code().category() != Code.Category.RETRY_LATER) {
+                    return true; // for example, a full store may allow only plain deletions
+                  }
+                  removed(client, result == null ? null : result.header(), failure);
+                  return false;
+                });
+    return isRejected.thenCompose(
+        rejected -> rejected ? deleteAlone(client) : CompletableFuture.completedFuture(null));
   }
 
   private void removed(

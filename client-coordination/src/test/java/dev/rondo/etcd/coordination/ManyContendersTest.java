@@ -14,7 +14,9 @@ import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
 import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -24,6 +26,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -143,6 +146,35 @@ class ManyContendersTest extends TwoProcesses {
     dropper.isDropping = true;
 
     assertServedInOrder(waiting);
+  }
+
+  /** The lost deletion makes up for the lost put in the mirror's count. */
+  @Test
+  void aHandoverDoesNotPassAnotherClientAfterAGapInTheEvents() {
+    List<CompletableFuture<HeldLock>> waiting = queueInOrder(3);
+    dropper.isDropping = true;
+    cluster.await(waiting.remove(0)).close();
+    cluster.advance(MOMENT);
+    queueFor(second.lock("a"));
+    dropper.isDropping = false;
+    CompletableFuture<HeldLock> last = queueFor(busy.lock("a"));
+
+    waiting.forEach(attempt -> cluster.await(attempt).close());
+    cluster.advance(ofSeconds(2));
+
+    assertThat(last).isNotDone();
+  }
+
+  @Test
+  void aLateResponseToTheReleaseDoesNotDelayTheNextWaiter() {
+    List<CompletableFuture<HeldLock>> waiting = queueInOrder(3);
+    dropper.withholdsDeletionResponses = true;
+
+    var unused = cluster.await(waiting.get(0)).closeAsync();
+    cluster.advance(MOMENT);
+
+    assertThat(waiting.get(1)).isCompleted();
+    dropper.withholdsDeletionResponses = false;
   }
 
   @Test
@@ -387,9 +419,10 @@ class ManyContendersTest extends TwoProcesses {
     return cluster.members().stream().flatMap(member -> member.watchedKeys().stream()).toList();
   }
 
-  /** Imitates a proxy that loses watch events. */
+  /** Imitates a proxy that loses watch events, or the responses to handovers. */
   private static final class EventDropper implements ClientInterceptor {
     boolean isDropping;
+    boolean withholdsDeletionResponses;
     int dropped;
 
     @Override
@@ -400,8 +433,22 @@ class ManyContendersTest extends TwoProcesses {
         public void start(Listener<R> listener, Metadata headers) {
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
+                private boolean isWithheld;
+
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                  if (!isWithheld) {
+                    super.onClose(status, trailers);
+                  }
+                }
+
                 @Override
                 public void onMessage(R message) {
+                  isWithheld =
+                      withholdsDeletionResponses
+                          && message instanceof TxnResponse txn
+                          && txn.getResponsesList().stream()
+                              .anyMatch(ResponseOp::hasResponseDeleteRange);
                   if (isDropping
                       && message instanceof WatchResponse events
                       && events.getEventsCount() > 0) {

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.coordination.mirror;
 
-import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.kv.RangeResult;
+import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.kv.TxnResult;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * deletes its own key and reads the waiter's key in one transaction, so the waiter needs neither a
  * watch event nor a read of its own.
  *
- * @param successor the waiter's key
- * @param onEnd must be called once, with the result of that read, or with null if the transaction
- *     has failed
+ * @param txn the transaction that the holder has to send
+ * @param onEnd must be called once, with the result of the transaction, or with null if it has
+ *     failed
  */
-public record Handover(Bytes successor, Consumer<@Nullable RangeResult> onEnd) {}
+public record Handover(Txn txn, Consumer<@Nullable TxnResult> onEnd) {}

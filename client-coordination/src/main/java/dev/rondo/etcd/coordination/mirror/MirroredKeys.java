@@ -6,8 +6,9 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.kv.watch.WatchEvent;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -25,6 +26,7 @@ final class MirroredKeys {
 
   private final Predicate<KeyValue> isContender;
   private final Map<Bytes, Entry> entries = new LinkedHashMap<>(); // oldest first
+  private final Map<Bytes, Revision> releasedAt = new HashMap<>(); // for some of the entries
   private Revision revision;
 
   MirroredKeys(Contenders read, Predicate<KeyValue> isContender) {
@@ -44,6 +46,7 @@ final class MirroredKeys {
   boolean apply(WatchEvent.Change change) {
     revision = change.revision();
     if (!(change instanceof WatchEvent.Put put)) {
+      releasedAt.remove(change.key());
       return entries.remove(change.key()) != null;
     }
     KeyValue kv = put.kv();
@@ -63,15 +66,29 @@ final class MirroredKeys {
     return entries.isEmpty() ? Optional.empty() : Optional.of(entries.keySet().iterator().next());
   }
 
-  /** Returns the key directly behind {@code key} in the queue. */
-  Optional<Bytes> after(Bytes key) {
-    Iterator<Bytes> keys = entries.keySet().iterator();
-    while (keys.hasNext()) {
-      if (keys.next().equals(key) && keys.hasNext()) {
-        return Optional.of(keys.next());
-      }
+  /** Records that this client has deleted a key, whose event may not have arrived yet. */
+  void released(Bytes key, Revision at) {
+    if (entries.containsKey(key)) {
+      releasedAt.put(key, at);
     }
-    return Optional.empty();
+  }
+
+  /**
+   * Returns the key directly behind {@code holder}. Returns empty if a key that is still here ahead
+   * of the holder may have been gone before that successor was created. Such a key could have made
+   * up for a missing key in the count that {@link #confirms} compares.
+   */
+  Optional<Bytes> successorOf(Bytes holder) {
+    List<Bytes> ahead = entries.keySet().stream().takeWhile(key -> !key.equals(holder)).toList();
+    return entries.entrySet().stream()
+        .skip(ahead.size() + 1L)
+        .findFirst()
+        .filter(next -> ahead.stream().allMatch(key -> existedAt(key, next.getValue().created())))
+        .map(Map.Entry::getKey);
+  }
+
+  private boolean existedAt(Bytes key, Revision then) {
+    return releasedAt.getOrDefault(key, Revision.NONE).compareTo(then) > 0;
   }
 
   boolean isOldest(Bytes key) {

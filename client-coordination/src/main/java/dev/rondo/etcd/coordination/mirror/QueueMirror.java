@@ -5,7 +5,10 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.kv.RangeResult;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.kv.TxnResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,6 +44,12 @@ public final class QueueMirror {
   /** How long the mirror stays closed after a failure, because the cause may still be there. */
   private static final Duration REOPEN_DELAY = Duration.ofSeconds(10);
 
+  /**
+   * How long a waiter whose turn has come waits for the response of a {@link Handover}, before it
+   * reads its key itself.
+   */
+  private static final Duration HANDOVER_WAIT = Duration.ofMillis(20);
+
   private final TaskLoop tasks;
   private final Scheduler scheduler;
   private final KeyRange range;
@@ -50,6 +59,7 @@ public final class QueueMirror {
   private int contenders; // includes contenders that do not wait on the mirror
   private @Nullable QueueFollower follower; // null while the mirror is closed
   private @Nullable Waiter successor; // null unless a handover is in flight
+  private @Nullable Timer handoverWait;
   private long closedUntil;
 
   QueueMirror(TaskLoop tasks, KeyRange range, Runnable onUnused) {
@@ -101,33 +111,55 @@ public final class QueueMirror {
 
   /** Returns the key that the waiter with the key {@code own} is waiting for, if that is known. */
   public Optional<Bytes> holderAheadOf(Bytes own) {
-    return waiters.containsKey(own) ? keys().flatMap(MirroredKeys::oldest) : Optional.empty();
+    return waiters.containsKey(own)
+        ? keys().flatMap(MirroredKeys::oldest).filter(key -> !key.equals(own))
+        : Optional.empty();
   }
 
   /** See {@link QueueMirrors#startHandover}. */
   Optional<Handover> startHandover(Bytes holder) {
-    return keys()
-        .flatMap(keys -> keys.after(holder).map(waiters::get).filter(keys::confirms))
-        .map(this::startHandover);
-  }
-
-  private Handover startHandover(Waiter next) {
-    successor = next;
-    return new Handover(next.key(), found -> endHandover(next, found));
-  }
-
-  private void endHandover(Waiter next, @Nullable RangeResult found) {
-    if (next.equals(successor)) {
-      successor = null;
+    MirroredKeys keys = keys().orElse(null);
+    Waiter next =
+        keys == null
+            ? null
+            : keys.successorOf(holder).map(waiters::get).filter(keys::confirms).orElse(null);
+    if (keys == null || next == null) {
+      return Optional.empty();
     }
-    if (found == null || !waiters.containsKey(next.key())) {
+    setSuccessor(next);
+    Txn txn = Txn.of(Op.delete(holder), Op.get(next.key()));
+    return Optional.of(new Handover(txn, result -> endHandover(keys, holder, next, result)));
+  }
+
+  private void setSuccessor(@Nullable Waiter next) {
+    successor = next;
+    Timer.stop(handoverWait);
+    handoverWait = null;
+  }
+
+  /**
+   * Lets the next waiter hold the lock. That requires the holder's key to have existed until now,
+   * because the mirror has counted that key among the keys ahead of the waiter.
+   */
+  private void endHandover(
+      MirroredKeys keys, Bytes holder, Waiter next, @Nullable TxnResult result) {
+    if (next.equals(successor)) {
+      setSuccessor(null);
+    }
+    if (result == null || result.delete(0).deleted() == 0 || !waiters.containsKey(next.key())) {
       keys().ifPresent(this::serveWaiters);
-    } else if (found.kvs().stream().anyMatch(next::owns)) {
+    } else if (result.get(1).kvs().stream().anyMatch(next::owns)) {
+      keys.released(holder, result.header().revision());
       remove(next.key());
       next.onHandover().run();
     } else {
       close();
     }
+  }
+
+  private void stopAwaitingHandover() {
+    setSuccessor(null);
+    keys().ifPresent(this::serveWaiters);
   }
 
   private Optional<MirroredKeys> keys() {
@@ -147,6 +179,8 @@ public final class QueueMirror {
     if (next != null && !next.equals(successor)) {
       remove(next.key());
       next.onTurn().run();
+    } else if (next != null && handoverWait == null) {
+      handoverWait = tasks.after(HANDOVER_WAIT, this::stopAwaitingHandover);
     }
   }
 
