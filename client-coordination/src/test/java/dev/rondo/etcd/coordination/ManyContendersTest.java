@@ -155,13 +155,14 @@ class ManyContendersTest extends TwoProcesses {
     dropper.isDropping = true;
     cluster.await(waiting.remove(0)).close();
     cluster.advance(MOMENT);
-    queueFor(second.lock("a"));
+    CompletableFuture<HeldLock> other = queueFor(second.lock("a"));
     dropper.isDropping = false;
     CompletableFuture<HeldLock> last = queueFor(busy.lock("a"));
 
     waiting.forEach(attempt -> cluster.await(attempt).close());
     cluster.advance(ofSeconds(2));
 
+    assertThat(other).isCompleted();
     assertThat(last).isNotDone();
   }
 
@@ -325,12 +326,14 @@ class ManyContendersTest extends TwoProcesses {
     Random random = new Random(seed);
     List<CompletableFuture<HeldLock>> attempts = queueTogether(8);
     List<HeldLock> holders = new ArrayList<>();
-    attempts.forEach(attempt -> attempt.thenAccept(holders::add));
+    for (CompletableFuture<HeldLock> attempt : attempts) {
+      var unused = attempt.thenAccept(holders::add);
+    }
 
     for (int step = 0; step < 600; step++) {
       switch (random.nextInt(8)) {
         case 0 -> attempts.get(attempts.size() - 1 - random.nextInt(8)).cancel(true);
-        case 1, 2 -> holders.forEach(HeldLock::closeAsync);
+        case 1, 2 -> startReleasing(holders);
         case 3, 4, 5 -> {
           Lock lock = (random.nextInt(4) == 0 ? second : busy).lock("a");
           attempts.add(lock.acquireAsync(ofMillis(1 + random.nextInt(400))));
@@ -343,13 +346,19 @@ class ManyContendersTest extends TwoProcesses {
     }
     cluster.members().forEach(SimulatedMember::heal);
     for (int i = 0; i < 50; i++) {
-      holders.forEach(HeldLock::closeAsync);
+      startReleasing(holders);
       cluster.advance(MOMENT);
     }
 
     assertThat(holders).hasSizeGreaterThan(10).extracting(HeldLock::token).isSorted();
     assertThat(attempts).allMatch(CompletableFuture::isDone);
     assertThat(queue()).isEmpty();
+  }
+
+  private static void startReleasing(List<HeldLock> locks) {
+    for (HeldLock lock : locks) {
+      var unused = lock.closeAsync();
+    }
   }
 
   private void breakOrHealAFollower(Random random) {
@@ -395,7 +404,7 @@ class ManyContendersTest extends TwoProcesses {
       List<CompletableFuture<HeldLock>> holding =
           waiting.stream().filter(CompletableFuture::isDone).toList();
       assertThat(holding).extracting(held -> held.join().token()).containsExactly(oldest);
-      waiting.removeAll(holding);
+      waiting.removeIf(CompletableFuture::isDone);
       holding.get(0).join().close();
     }
     cluster.advance(MOMENT);

@@ -16,6 +16,7 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -65,7 +66,7 @@ final class QueueFollower implements WatchListener {
 
   void start() {
     if (!isStopped) {
-      var unused = source.reader().get().thenAccept(this::loaded).exceptionally(this::failed);
+      handleFailureOf(source.reader().get().thenAccept(this::loaded));
     }
   }
 
@@ -87,24 +88,27 @@ final class QueueFollower implements WatchListener {
                 range,
                 options -> options.startRevision(read.revision().next()).resyncWhenCompacted(),
                 this);
-    var unused = watch.exceptionally(this::failed);
+    handleFailureOf(watch);
     if (!isStopped) { // the watch may have failed at once
       owner.onLoaded(known);
     }
   }
 
-  private <T> @Nullable T failed(Throwable thrown) {
-    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-    if (isStopped) {
-      return null;
+  private void handleFailureOf(CompletableFuture<?> call) {
+    var unused = call.whenComplete((result, thrown) -> callEnded(thrown));
+  }
+
+  private void callEnded(@Nullable Throwable thrown) {
+    if (thrown == null || isStopped) {
+      return;
     }
+    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     if (failure instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER) {
       owner.onOutdated();
     } else {
       owner.onFailure();
     }
-    return null;
   }
 
   @Override
@@ -138,7 +142,7 @@ final class QueueFollower implements WatchListener {
   }
 
   private void verifyLater(MirroredKeys known, Bytes oldest) {
-    if (!oldest.equals(doubted)) {
+    if (!Objects.equals(oldest, doubted)) {
       Timer.stop(verification);
       doubted = oldest;
       verification = tasks.after(VERIFICATION_DELAY, () -> verifyOldest(known, oldest));
@@ -155,7 +159,7 @@ final class QueueFollower implements WatchListener {
     if (!known.isOldest(oldest)) {
       return;
     }
-    var unused =
+    handleFailureOf(
         source
             .kv()
             .get(KeyRange.key(oldest), GetOptions::countOnly)
@@ -164,8 +168,7 @@ final class QueueFollower implements WatchListener {
                   if (!isStopped && found.count() == 0 && known.isOldest(oldest)) {
                     owner.onOutdated();
                   }
-                })
-            .exceptionally(this::failed);
+                }));
   }
 
   @Override
