@@ -152,7 +152,9 @@ final class SlowMemberDetector {
    * reconnect, the times on the older connections may be outdated, so they are not used.
    */
   private void measureDistancesIfUseful() {
-    if (hasReconnected || seemsAnyMemberDistant()) {
+    // The probes also reveal an L7 load balancer, whose responses come from different members.
+    boolean mayBeBalancer = connections.stream().anyMatch(EndpointConnection::mayBeBalancer);
+    if (hasReconnected || mayBeBalancer || seemsAnyMemberDistant()) {
       compare();
     } else {
       measureDistancesLater();
