@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares on simulated time what faults cost with one address and with three endpoints. */
 @Slow
@@ -131,8 +132,7 @@ class OneAddressFailoverTest {
     "NAME, false",
     "NAME, true",
     "CONNECTIONS, false",
-    "CONNECTIONS, true",
-    "REQUESTS, false"
+    "CONNECTIONS, true"
   })
   void aClientThatStartsDuringAFaultWorksWithinTwoSeconds(Addressing front, boolean hasLogin) {
     for (Fault fault : Fault.values()) {
@@ -156,5 +156,29 @@ class OneAddressFailoverTest {
         }
       }
     }
+  }
+
+  /**
+   * An L7 load balancer that chooses at random may send so many requests in a row to the same
+   * member that the client does not recognize it. That happens in about 3 of 1,000 starts.
+   */
+  @ParameterizedTest
+  @EnumSource(Fault.class)
+  void almostEveryClientThatStartsDuringAFaultBehindAnL7BalancerWorksWithinTwoSeconds(Fault fault) {
+    int late = 0;
+    try (var faulty = new FaultyCluster(1, /* hasLogin= */ false)) {
+      fault.begin(faulty.cluster.followers().get(0));
+
+      for (int client = 0; client < 300; client++) {
+        SimulatedProcess process = faulty.cluster.newProcess(Addressing.REQUESTS);
+        try (Connection connection = process.connect(faulty.builder())) {
+          CompletableFuture<?> read = KvClient.over(connection).async().get("key");
+          late += faulty.cluster.loop().runUntil(read::isDone, ofSeconds(2)) ? 0 : 1;
+          faulty.cluster.await(read);
+        }
+      }
+    }
+
+    assertThat(late).as("late clients out of 300").isLessThanOrEqualTo(3);
   }
 }
