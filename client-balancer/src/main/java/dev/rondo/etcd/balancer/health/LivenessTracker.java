@@ -90,11 +90,8 @@ public final class LivenessTracker {
     isMeasuredAgain = false;
   }
 
-  /**
-   * Returns the shortest response time, once the identified member has answered another probe. The
-   * identification alone says little, because it may have included the loading of classes.
-   */
-  public OptionalLong confirmedRoundTrip() {
+  /** See {@link MemberHealth#confirmedRoundTrip}. */
+  OptionalLong confirmedRoundTrip() {
     return isMeasuredAgain ? OptionalLong.of(time.shortest()) : OptionalLong.empty();
   }
 

@@ -221,6 +221,14 @@ public final class MemberHealth {
     setLeaderless(false);
   }
 
+  /**
+   * Returns the shortest response time, once the identified member has answered another probe. The
+   * identification alone says little, because it may have included the loading of classes.
+   */
+  public OptionalLong confirmedRoundTrip() {
+    return signs.confirmedRoundTrip();
+  }
+
   /** Returns whether attempts on this path should prefer other members. */
   public boolean isSlow(ReadPath path) {
     return latency(path).isSlow();

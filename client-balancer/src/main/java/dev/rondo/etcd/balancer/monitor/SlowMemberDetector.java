@@ -169,7 +169,7 @@ final class SlowMemberDetector {
   private boolean seemsAnyMemberDistant() {
     LongSummaryStatistics roundTrips =
         connections.stream()
-            .flatMapToLong(each -> each.health().signs().confirmedRoundTrip().stream())
+            .flatMapToLong(each -> each.health().confirmedRoundTrip().stream())
             .summaryStatistics();
     if (roundTrips.getCount() < 2) {
       return false;
