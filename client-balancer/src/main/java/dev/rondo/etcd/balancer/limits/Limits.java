@@ -938,8 +938,8 @@ public record Limits(
      *       reads since the latest comparison.
      *   <li>Until the client has made this many reads since it started, it postpones comparisons on
      *       a busy cluster (see {@link #QUEUED}).
-     *   <li>Until then, the client also waits about a minute before it compares the distances of
-     *       members whose round-trip times seem similar.
+     *   <li>With fewer reads, a new client ignores small differences between the members'
+     *       round-trip times for about a minute.
      * </ul>
      */
     public static final int FEW_READS = 20;

@@ -26,7 +26,7 @@ final class MirroredKeys {
 
   private final Predicate<KeyValue> isContender;
   private final Map<Bytes, Entry> entries = new LinkedHashMap<>(); // oldest first
-  private final Map<Bytes, Revision> releasedAt = new HashMap<>(); // for some of the entries
+  private final Map<Bytes, Revision> releasedAt = new HashMap<>(); // see released()
   private Revision revision;
 
   MirroredKeys(Contenders read, Predicate<KeyValue> isContender) {
@@ -74,9 +74,10 @@ final class MirroredKeys {
   }
 
   /**
-   * Returns the key directly behind {@code holder}. Returns empty if a key that is still here ahead
-   * of the holder may have been gone before that successor was created. Such a key could have made
-   * up for a missing key in the count that {@link #confirms} compares.
+   * Returns the key directly behind {@code holder}, if a handover to that key is safe. Every key
+   * that is still listed ahead of the holder must be known to have existed when the successor was
+   * created. Otherwise a lost deletion and a lost put could cancel each other out in the count that
+   * {@link #confirms} compares.
    */
   Optional<Bytes> successorOf(Bytes holder) {
     List<Bytes> ahead = entries.keySet().stream().takeWhile(key -> !key.equals(holder)).toList();

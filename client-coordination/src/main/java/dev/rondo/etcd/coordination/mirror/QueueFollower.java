@@ -136,9 +136,7 @@ final class QueueFollower implements WatchListener {
     if (isOutOfTurn) {
       known.oldest().ifPresent(oldest -> verifyLater(known, oldest));
     }
-    if (!isStopped) {
-      owner.onChanged(known, deleted);
-    }
+    owner.onChanged(known, deleted);
   }
 
   private void verifyLater(MirroredKeys known, Bytes oldest) {

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * queue. A {@link QueueFollower} keeps the copy current. The contenders then need no watches of
  * their own, and never have to read the whole queue.
  *
- * <p>Mutual exclusion does not rely on the watch being complete, because etcd and its proxy have
- * had bugs that lose events. The transaction that puts a contender's key also counts the keys ahead
- * of it, and the mirror gives the contender its turn only if the mirror's count was the same.
+ * <p>etcd and its proxy have had bugs that lose watch events, so mutual exclusion must not rely on
+ * the watch alone. The transaction that puts a contender's key also counts the keys ahead of it,
+ * and the mirror gives the contender its turn only if the mirror's count was the same.
  *
  * <p>The mirror is only a shortcut. If the queue cannot be mirrored, the mirror closes, and each
  * {@link Waiter} reads the queue itself. Confined to the client's task loop.
@@ -118,17 +118,19 @@ public final class QueueMirror {
 
   /** See {@link QueueMirrors#startHandover}. */
   Optional<Handover> startHandover(Bytes holder) {
-    MirroredKeys keys = keys().orElse(null);
-    Waiter next =
-        keys == null
-            ? null
-            : keys.successorOf(holder).map(waiters::get).filter(keys::confirms).orElse(null);
-    if (keys == null || next == null) {
-      return Optional.empty();
-    }
+    return keys()
+        .flatMap(
+            keys ->
+                keys.successorOf(holder)
+                    .map(waiters::get)
+                    .filter(keys::confirms)
+                    .map(next -> startHandover(keys, holder, next)));
+  }
+
+  private Handover startHandover(MirroredKeys keys, Bytes holder, Waiter next) {
     setSuccessor(next);
     Txn txn = Txn.of(Op.delete(holder), Op.get(next.key()));
-    return Optional.of(new Handover(txn, result -> endHandover(keys, holder, next, result)));
+    return new Handover(txn, result -> endHandover(keys, holder, next, result));
   }
 
   private void setSuccessor(@Nullable Waiter next) {
