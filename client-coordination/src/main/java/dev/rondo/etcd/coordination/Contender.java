@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.mirror.QueueMirror;
 import dev.rondo.etcd.coordination.mirror.Waiter;
+import dev.rondo.etcd.coordination.shared.FutureFailures;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.GetOptions;
@@ -241,10 +242,10 @@ final class Contender<H extends HeldLock> {
                   } else if (thrown == null) {
                     outcome.complete(Optional.empty());
                   } else if (!outcome.isDone()
-                      && reader.shouldReadAgain(QueueReader.unwrapped(thrown))) {
+                      && reader.shouldReadAgain(FutureFailures.unwrapped(thrown))) {
                     joinIfListedAsFree(own);
                   } else {
-                    fail(QueueReader.unwrapped(thrown));
+                    fail(FutureFailures.unwrapped(thrown));
                   }
                 });
   }
@@ -307,8 +308,7 @@ final class Contender<H extends HeldLock> {
       shared.add(
           new Waiter(
               own.key(),
-              own.created(),
-              own.session().lease(),
+              own.identity(),
               keysAhead,
               () -> decide(own, List.of(), own.created()),
               () -> takeTurn(own),
@@ -430,7 +430,7 @@ final class Contender<H extends HeldLock> {
             .whenComplete(
                 (queue, failure) -> {
                   if (failure != null) {
-                    readFailed(own, QueueReader.unwrapped(failure));
+                    readFailed(own, FutureFailures.unwrapped(failure));
                   } else {
                     decide(own, queue, revision);
                   }

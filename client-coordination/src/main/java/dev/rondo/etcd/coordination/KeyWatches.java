@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.coordination.shared.PendingWatches;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -83,10 +84,6 @@ final class KeyWatches {
   void close() {
     List<CompletableFuture<Watch>> closing = List.copyOf(watches);
     watches.clear();
-    for (CompletableFuture<Watch> watch : closing) {
-      if (!watch.cancel(true)) {
-        var unused = watch.thenAccept(Watch::close);
-      }
-    }
+    closing.forEach(PendingWatches::close);
   }
 }

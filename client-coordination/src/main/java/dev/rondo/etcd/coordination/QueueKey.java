@@ -4,13 +4,13 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.holder.LossNotifier;
 import dev.rondo.etcd.coordination.mirror.Handover;
+import dev.rondo.etcd.coordination.shared.KeyIdentity;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
@@ -114,16 +114,11 @@ final class QueueKey {
   }
 
   boolean isIn(RangeResult found) {
-    return found.kvs().stream().anyMatch(this::isIntact);
+    return found.kvs().stream().anyMatch(identity()::matches);
   }
 
-  /**
-   * Returns whether {@code stored} is still the key that this contender created. The lease must
-   * match too, because other contenders do not wait for a key that was overwritten without its
-   * lease.
-   */
-  private boolean isIntact(KeyValue stored) {
-    return stored.createRevision().equals(created) && stored.lease().equals(session.lease());
+  KeyIdentity identity() {
+    return new KeyIdentity(created, session.lease());
   }
 
   /**
@@ -268,7 +263,7 @@ final class QueueKey {
         recipes.background(),
         KeyRange.key(key),
         options -> {},
-        event -> !(event instanceof WatchEvent.Put put && isIntact(put.kv())),
+        event -> !(event instanceof WatchEvent.Put put && identity().matches(put.kv())),
         this::watchEnded);
     watches.whenCreated(this::check);
   }

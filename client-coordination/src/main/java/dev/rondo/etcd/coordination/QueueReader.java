@@ -12,6 +12,7 @@ import dev.rondo.etcd.coordination.mirror.QueueSource;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.coordination.shared.ForeignKeys.Finding;
+import dev.rondo.etcd.coordination.shared.FutureFailures;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
@@ -94,7 +95,7 @@ final class QueueReader {
       try {
         return reader.readAll(values).join();
       } catch (EtcdException | CompletionException e) {
-        Throwable failure = unwrapped(e);
+        Throwable failure = FutureFailures.unwrapped(e);
         Duration timeout = recipes.kv().settings().timeout();
         if (!reader.shouldReadAgain(failure)
             || recipes.scheduler().since(start).compareTo(timeout) > 0) {
@@ -123,11 +124,6 @@ final class QueueReader {
               return complete(first, revision, values)
                   .thenApply(keys -> new Contenders(keys, revision));
             });
-  }
-
-  static Throwable unwrapped(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   /** Returns whether the range was crowded when this client last read it. */

@@ -168,15 +168,20 @@ public final class AlarmMonitor {
     }
   }
 
+  /**
+   * Counts only the reports of healthy voting members with a leader, because other reports may be
+   * outdated. If there is no such member, looks at the time since the previous poll.
+   */
   private boolean wasUsedSinceLastReport() {
-    List<ConnectedMember> all = members.get().toList();
-    return all.stream()
-        .filter(member -> member.hasLeader() && member.monitored().isHealthyVoter())
-        .allMatch(reporter -> isAnyUsedSince(all, reporter.reportedAt()));
-  }
-
-  private static boolean isAnyUsedSince(List<ConnectedMember> all, long time) {
-    return all.stream().anyMatch(member -> member.connection().wasUsedSince(time));
+    long now = timers.scheduler().nanoTime();
+    long age =
+        members
+            .get()
+            .filter(member -> member.hasLeader() && member.monitored().isHealthyVoter())
+            .mapToLong(member -> now - member.reportedAt())
+            .min()
+            .orElse(ProbeLimits.ALARM_INTERVAL);
+    return members.get().anyMatch(member -> member.connection().wasUsedSince(now - age));
   }
 
   private boolean hasRecentReport(ConnectedMember member) {

@@ -32,6 +32,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context, except for {@link #readCompleted}.
  */
 final class SlowMemberDetector {
+  /** What has happened to the connections since the client started. */
+  private enum History {
+    NONE_LOST,
+    LOST,
+    RECONNECTED
+  }
+
   private final ReadPath path;
   private final ContextTimers timers;
   private final Scheduler scheduler;
@@ -47,8 +54,7 @@ final class SlowMemberDetector {
   private @Nullable Timer next; // ends the current round, or starts the next comparison
   private boolean isCausedByReads; // whether reads have triggered the current comparison
   private boolean hasNewMember; // whether a member was added since the last comparison
-  private boolean hasLostMember; // at any time
-  private boolean hasReconnected; // whether a member was added after such a loss
+  private History history = History.NONE_LOST;
   private int probes; // sent since no member was slow, or since a slow member last recovered
   private long pause = SlowLimits.ROUND; // delay before the next timer-driven comparison
   private long overdrawnRest; // least time between comparisons while the budget is overdrawn
@@ -113,8 +119,12 @@ final class SlowMemberDetector {
     }
     boolean isAnyNew = !connections.containsAll(serving);
     hasNewMember |= isAnyNew;
-    hasLostMember |= !serving.containsAll(connections);
-    hasReconnected |= isAnyNew && hasLostMember;
+    if (history == History.NONE_LOST && !serving.containsAll(connections)) {
+      history = History.LOST;
+    }
+    if (history == History.LOST && isAnyNew) {
+      history = History.RECONNECTED;
+    }
     connections.stream()
         .filter(connection -> !serving.contains(connection))
         .forEach(gone -> gone.health().latency(path).markQuick());
@@ -154,7 +164,7 @@ final class SlowMemberDetector {
   private void measureDistancesIfUseful() {
     // The probes also reveal an L7 load balancer, whose responses come from different members.
     boolean mayBeBalancer = connections.stream().anyMatch(EndpointConnection::mayBeBalancer);
-    if (hasReconnected || mayBeBalancer || seemsAnyMemberDistant()) {
+    if (history == History.RECONNECTED || mayBeBalancer || seemsAnyMemberDistant()) {
       compare();
     } else {
       measureDistancesLater();

@@ -2,9 +2,9 @@ package dev.rondo.etcd.coordination.mirror;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
+import dev.rondo.etcd.coordination.shared.KeyIdentity;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ final class MirroredKeys {
    * @param keysAhead how many keys were here when the watch reported the key's creation. Empty if
    *     the key comes from the read
    */
-  private record Entry(Revision created, LeaseId lease, OptionalInt keysAhead) {}
+  private record Entry(KeyIdentity identity, OptionalInt keysAhead) {}
 
   private final Predicate<KeyValue> isContender;
   private final Map<Bytes, Entry> entries = new LinkedHashMap<>(); // oldest first
@@ -36,7 +36,7 @@ final class MirroredKeys {
   }
 
   private void add(KeyValue kv, OptionalInt keysAhead) {
-    entries.put(kv.key(), new Entry(kv.createRevision(), kv.lease(), keysAhead));
+    entries.put(kv.key(), new Entry(KeyIdentity.of(kv), keysAhead));
   }
 
   /**
@@ -52,7 +52,7 @@ final class MirroredKeys {
     KeyValue kv = put.kv();
     Entry known = entries.get(kv.key());
     if (known != null) { // a candidate in an election has changed its value
-      return known.created().equals(kv.createRevision()) && known.lease().equals(kv.lease());
+      return known.identity().matches(kv);
     }
     add(kv, OptionalInt.of(entries.size()));
     return kv.createRevision().equals(revision) && isContender.test(kv);
@@ -84,12 +84,12 @@ final class MirroredKeys {
     return entries.entrySet().stream()
         .skip(ahead.size() + 1L)
         .findFirst()
-        .filter(next -> ahead.stream().allMatch(key -> existedAt(key, next.getValue().created())))
+        .filter(next -> ahead.stream().allMatch(key -> existedAtCreationOf(next.getValue(), key)))
         .map(Map.Entry::getKey);
   }
 
-  private boolean existedAt(Bytes key, Revision then) {
-    return releasedAt.getOrDefault(key, Revision.NONE).compareTo(then) > 0;
+  private boolean existedAtCreationOf(Entry later, Bytes key) {
+    return releasedAt.getOrDefault(key, Revision.NONE).compareTo(later.identity().created()) > 0;
   }
 
   boolean isOldest(Bytes key) {
@@ -98,7 +98,7 @@ final class MirroredKeys {
 
   /** Returns whether the changes so far include the creation of the waiter's key. */
   boolean hasReached(Waiter waiter) {
-    return revision.compareTo(waiter.created()) >= 0;
+    return revision.compareTo(waiter.identity().created()) >= 0;
   }
 
   /**
@@ -107,8 +107,7 @@ final class MirroredKeys {
   boolean confirms(Waiter waiter) {
     Entry entry = entries.get(waiter.key());
     return entry != null
-        && entry.created().equals(waiter.created())
-        && entry.lease().equals(waiter.lease())
+        && entry.identity().equals(waiter.identity())
         && entry.keysAhead().stream().allMatch(count -> count == waiter.keysAhead());
   }
 }

@@ -7,6 +7,8 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
+import dev.rondo.etcd.coordination.shared.FutureFailures;
+import dev.rondo.etcd.coordination.shared.PendingWatches;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,8 +103,7 @@ final class QueueFollower implements WatchListener {
     if (thrown == null || isStopped) {
       return;
     }
-    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-    if (failure instanceof EtcdException known
+    if (FutureFailures.unwrapped(thrown) instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER) {
       owner.onOutdated();
     } else {
@@ -179,8 +179,8 @@ final class QueueFollower implements WatchListener {
   void stop() {
     isStopped = true;
     Timer.stop(verification);
-    if (watch != null && !watch.cancel(true)) {
-      var unused = watch.thenAccept(Watch::close);
+    if (watch != null) {
+      PendingWatches.close(watch);
     }
   }
 }

@@ -150,7 +150,7 @@ public final class QueueMirror {
     }
     if (result == null || result.delete(0).deleted() == 0 || !waiters.containsKey(next.key())) {
       keys().ifPresent(this::serveWaiters);
-    } else if (result.get(1).kvs().stream().anyMatch(next::owns)) {
+    } else if (result.get(1).kvs().stream().anyMatch(next.identity()::matches)) {
       keys.released(holder, result.header().revision());
       remove(next.key());
       next.onHandover().run();

@@ -1,9 +1,7 @@
 package dev.rondo.etcd.coordination.mirror;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.coordination.shared.KeyIdentity;
 
 /**
  * A contender that has put its key, and waits on a {@link QueueMirror}. The mirror runs at most one
@@ -17,14 +15,8 @@ import dev.rondo.etcd.api.Revision;
  */
 public record Waiter(
     Bytes key,
-    Revision created,
-    LeaseId lease,
+    KeyIdentity identity,
     long keysAhead,
     Runnable onHandover,
     Runnable onTurn,
-    Runnable onDoubt) {
-  /** Returns whether {@code stored} is the waiter's key, as the waiter has put it. */
-  boolean owns(KeyValue stored) {
-    return stored.createRevision().equals(created) && stored.lease().equals(lease);
-  }
-}
+    Runnable onDoubt) {}

@@ -1,5 +1,5 @@
 /**
- * What all coordination clients of one connection know about their locks. Not exported. {@code
+ * State and helpers that the coordination classes share. Not exported. For each connection, {@code
  * HeldLocks} tracks the locks that are held, and {@code ForeignKeys} remembers which lock names
  * have other keys under them.
  */

@@ -230,9 +230,7 @@ class CorruptAlarmTest {
   @Test
   void anAlarmIsRememberedThroughAnOutageAndItsEndIsSeenAfterTheTokenHasExpired() {
     var logins = new LoginSetup(ofSeconds(20), /* isJwt= */ true, /* isStrict= */ true);
-    cluster =
-        new SimulatedCluster(
-            new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(logins)));
+    cluster = new SimulatedCluster(new EventLoop(1), ClusterSetup.of("3.7.4").withLogins(logins));
     SimulatedProcess process = cluster.newProcess();
     try (Etcd etcd = process.connect(Etcd.builder().user("shop", "password"))) {
       SimulatedMember follower = cluster.followers().get(0);

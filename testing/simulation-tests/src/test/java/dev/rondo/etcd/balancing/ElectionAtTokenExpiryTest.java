@@ -14,7 +14,6 @@ import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,8 +27,7 @@ class ElectionAtTokenExpiryTest {
 
   @AutoClose
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+      new SimulatedCluster(new EventLoop(1), ClusterSetup.of("3.7.4").withLogins(LOGINS));
 
   private final SimulatedProcess process = cluster.newProcess();
 

@@ -22,7 +22,6 @@ import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,8 +35,7 @@ class QuietClientTest {
 
   @AutoClose
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+      new SimulatedCluster(new EventLoop(1), ClusterSetup.of("3.7.4").withLogins(LOGINS));
 
   private final SimulatedProcess process = cluster.newProcess();
   private final SimulatedMember follower = cluster.followers().get(0);
@@ -118,6 +116,22 @@ class QuietClientTest {
     cluster.advance(ofMillis(2_100));
 
     assertThat(connection.outageReason()).get().asString().contains("no leader");
+  }
+
+  @Test
+  void anIdleClientDoesNotPollForAlarmsWhileTheClusterHasNoLeader() {
+    Connection connection = process.connect(Connection.builder().user("shop", "shop"));
+    KvClient.over(connection).get("key");
+    cluster.advance(ofSeconds(5));
+    cluster.members().forEach(SimulatedMember::isolate);
+    cluster.advance(ofSeconds(100));
+    requests.clear();
+
+    cluster.advance(ofSeconds(50));
+
+    assertThat(count(StatusRequest.class))
+        .as("the search for a leader asks each member once a second; alarm polls would add ten")
+        .isLessThan(3 * 50 + 5);
   }
 
   @Test

@@ -20,7 +20,6 @@ import dev.rondo.etcd.wire.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Clients that start at once, each with a login, a cache, a registration and a read every 5 s. */
@@ -32,8 +31,7 @@ final class SimulatedFleet implements AutoCloseable {
   private static final int STEPS_PER_READ = 50;
 
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+      new SimulatedCluster(new EventLoop(1), ClusterSetup.of("3.7.4").withLogins(LOGINS));
   private final List<Connection> connections = new ArrayList<>();
   private final List<AsyncKvClient> clients = new ArrayList<>();
   private final List<CompletableFuture<KeyCache>> caches = new ArrayList<>();

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -37,8 +36,7 @@ class WaitingLoginTest {
 
   @AutoClose
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+      new SimulatedCluster(new EventLoop(1), ClusterSetup.of("3.7.4").withLogins(LOGINS));
 
   private final List<SimulatedMember> logins = cluster.recordLogins();
 

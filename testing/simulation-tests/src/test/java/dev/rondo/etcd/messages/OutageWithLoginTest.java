@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,8 +34,7 @@ class OutageWithLoginTest {
 
   @AutoClose
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+      new SimulatedCluster(new EventLoop(1), ClusterSetup.of("3.7.4").withLogins(LOGINS));
 
   @ParameterizedTest
   @EnumSource(Addressing.class)

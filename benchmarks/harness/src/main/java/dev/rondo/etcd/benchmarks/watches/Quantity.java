@@ -5,8 +5,8 @@ import dev.rondo.etcd.benchmarks.MarkdownTable;
 /** The quantities that are measured for each client, with the goals for Rondo. */
 enum Quantity {
   CREATION("all idle watches created", "%.0f ms", false, 5_000, true),
-  HEAP("heap of an idle watch", "%.0f B", false, 2_048, true),
-  FLOOD("one watch, batches of 100: events per CPU second", "%.0f", true, 0.8, false),
+  HEAP("heap of an idle watch", "%.0f B", false, 1_000, true),
+  FLOOD("one watch, batches of 100: events per CPU second", "%.0f", true, 0.9, false),
   PACED("1,000 watches, 1,000 events a second: CPU per event", "%.1f µs", true, 1.2, true);
 
   private final String title;

@@ -3,8 +3,8 @@ package dev.rondo.etcd.coordination.registry.sync;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.coordination.shared.FutureFailures;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ final class LastFailure {
   }
 
   void set(Throwable thrown) {
-    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable cause = FutureFailures.unwrapped(thrown);
     EtcdException next =
         cause instanceof EtcdException known
             ? known

@@ -178,7 +178,6 @@ final class WatchAttempts {
   void succeeded() {
     retries = null;
     lastFailure = null;
-
     wasCreated = true;
     handOut();
   }

@@ -32,7 +32,7 @@ record WatchedRange(
   private static final String OPERATION = Rpcs.Watch.STREAM.operation();
 
   static WatchedRange of(Calls calls, Namespace namespace, KeyRange names) {
-    SlotFilter filter = new WatchedRange(namespace, names, calls, null).slotFilter();
+    SlotFilter filter = slotFilter(calls, namespace, names);
     return new WatchedRange(namespace, names, calls, filter.hidesKeys() ? filter : null);
   }
 
@@ -42,6 +42,10 @@ record WatchedRange(
   }
 
   SlotFilter slotFilter() {
+    return slotFilter(calls, namespace, names);
+  }
+
+  private static SlotFilter slotFilter(Calls calls, Namespace namespace, KeyRange names) {
     return new SlotFilter(calls.background(), namespace, names, OPERATION);
   }
 

@@ -29,4 +29,10 @@ public record ClusterSetup(
   public static ClusterSetup of(String version) {
     return new ClusterSetup(version, 3, Integer.MAX_VALUE, Optional.empty());
   }
+
+  /** Returns this setup with authentication enabled. */
+  public ClusterSetup withLogins(LoginSetup enabled) {
+    return new ClusterSetup(
+        version, members, maxWatchBytes, Optional.of(enabled), peerRoundTrip, age);
+  }
 }
