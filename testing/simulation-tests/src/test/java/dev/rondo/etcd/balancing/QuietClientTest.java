@@ -130,7 +130,7 @@ class QuietClientTest {
     cluster.advance(ofSeconds(50));
 
     assertThat(count(StatusRequest.class))
-        .as("the search for a leader asks each member once a second; alarm polls would add ten")
+        .as("the search for a leader asks each of three members once a second")
         .isLessThan(3 * 50 + 5);
   }
 
