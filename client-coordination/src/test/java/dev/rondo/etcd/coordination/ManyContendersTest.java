@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.simulation.SimulatedProcess;
@@ -230,6 +231,51 @@ class ManyContendersTest extends TwoProcesses {
     cluster.await(next).close();
 
     assertServedInOrder(waiting);
+  }
+
+  @Test
+  void waitersAreServedIfTheEventForTheLastReleaseAheadOfThemIsLost() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
+    cluster.advance(ofSeconds(12));
+    dropper.isDropping = true;
+    held.close();
+    cluster.advance(MOMENT);
+    dropper.isDropping = false;
+
+    cluster.advance(ofSeconds(6));
+
+    assertThat(dropper.dropped).isOne();
+    assertThat(waiting).anyMatch(CompletableFuture::isDone);
+    assertServedInOrder(waiting);
+  }
+
+  /** The deletion of the second key with the name must not count as the first key's deletion. */
+  @Test
+  void aReusedKeyNameDoesNotHideAGapInTheEvents() {
+    second.lock("b").acquire(FOREVER);
+    LeaseId lease = kv.get(KeyRange.prefix("b/")).kvs().get(0).lease();
+    String goKey = "a/" + Long.toHexString(lease.value());
+    kv.put(goKey, "", put -> put.lease(lease));
+    List<CompletableFuture<HeldLock>> openers = queueTogether(4);
+    dropper.isDropping = true;
+    CompletableFuture<HeldLock> other = queueFor(second.lock("a"));
+    kv.delete(goKey);
+    cluster.advance(MOMENT);
+    dropper.isDropping = false;
+    CompletableFuture<HeldLock> last = queueFor(busy.lock("a"));
+    openers.forEach(opener -> opener.cancel(true));
+    cluster.advance(ofMillis(50));
+
+    dropper.isDropping = true;
+    kv.put(goKey, "", put -> put.lease(lease));
+    cluster.advance(ofMillis(50));
+    dropper.isDropping = false;
+    kv.delete(goKey);
+    cluster.advance(ofSeconds(2));
+
+    assertThat(last).isNotDone();
+    assertServedInOrder(List.of(other, last));
   }
 
   @Test

@@ -47,7 +47,9 @@ final class MirroredKeys {
     revision = change.revision();
     if (!(change instanceof WatchEvent.Put put)) {
       releasedAt.remove(change.key());
-      return entries.remove(change.key()) != null;
+      // Go's mutex reuses key names, so the deleted key may be a later one than the entry's.
+      Entry removed = entries.remove(change.key());
+      return removed != null && change.prevKv().filter(removed.identity()::matches).isPresent();
     }
     KeyValue kv = put.kv();
     Entry known = entries.get(kv.key());

@@ -18,7 +18,6 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +44,15 @@ final class QueueFollower implements WatchListener {
     void onFailure();
   }
 
-  /** How long the oldest key may stay after a later key's deletion, before it is verified. */
-  private static final Duration VERIFICATION_DELAY = Duration.ofMillis(500);
+  /** How often the follower checks that an oldest key that has not changed still exists. */
+  private static final Duration VERIFICATION_INTERVAL = Duration.ofSeconds(5);
+
+  /**
+   * How soon the oldest key is checked after a later key has been deleted. That normally means that
+   * a waiter has given up. But the later key may have been a holder's, if the watch has lost the
+   * deletion of the oldest key.
+   */
+  private static final Duration DOUBT_DELAY = Duration.ofMillis(500);
 
   private final TaskLoop tasks;
   private final QueueSource source;
@@ -54,7 +60,7 @@ final class QueueFollower implements WatchListener {
   private final Owner owner;
   private @Nullable MirroredKeys keys; // null until the read has completed
   private @Nullable CompletableFuture<Watch> watch;
-  private @Nullable Bytes doubted; // the key that the timer below is going to verify
+  private @Nullable Bytes doubted; // set while the timer below runs with DOUBT_DELAY
   private @Nullable Timer verification;
   private boolean isStopped;
 
@@ -82,12 +88,14 @@ final class QueueFollower implements WatchListener {
     }
     MirroredKeys known = new MirroredKeys(read, source.isContender());
     keys = known;
+    verifyAfter(VERIFICATION_INTERVAL, known);
     watch =
         source
             .kv()
             .watch(
                 range,
-                options -> options.startRevision(read.revision().next()).resyncWhenCompacted(),
+                options ->
+                    options.startRevision(read.revision().next()).prevKv().resyncWhenCompacted(),
                 this);
     handleFailureOf(watch);
     if (!isStopped) { // the watch may have failed at once
@@ -133,31 +141,33 @@ final class QueueFollower implements WatchListener {
         return;
       }
     }
-    if (isOutOfTurn) {
-      known.oldest().ifPresent(oldest -> verifyLater(known, oldest));
+    if (isOutOfTurn && (doubted == null || !known.isOldest(doubted))) {
+      doubted = known.oldest().orElse(null);
+      verifyAfter(DOUBT_DELAY, known);
     }
     owner.onChanged(known, deleted);
   }
 
-  private void verifyLater(MirroredKeys known, Bytes oldest) {
-    if (!Objects.equals(oldest, doubted)) {
-      Timer.stop(verification);
-      doubted = oldest;
-      verification = tasks.after(VERIFICATION_DELAY, () -> verifyOldest(known, oldest));
-    }
+  /** Replaces the scheduled verification. A key is verified only if it stays the oldest key. */
+  private void verifyAfter(Duration delay, MirroredKeys known) {
+    Optional<Bytes> oldest = known.oldest();
+    Timer.stop(verification);
+    verification =
+        tasks.after(
+            delay,
+            () -> {
+              doubted = null;
+              verifyAfter(VERIFICATION_INTERVAL, known);
+              oldest.filter(known::isOldest).ifPresent(key -> verify(known, key));
+            });
   }
 
   /**
-   * Checks that the oldest key still exists. A later key has been deleted first, which normally
-   * means that a waiter has given up. But it may have been a holder, if the watch has lost the
-   * deletion of the oldest key.
+   * Checks that the oldest key still exists. If the watch had lost its deletion, all waiters would
+   * wait forever. A failed read is ignored, because the next verification repeats it.
    */
-  private void verifyOldest(MirroredKeys known, Bytes oldest) {
-    doubted = null;
-    if (!known.isOldest(oldest)) {
-      return;
-    }
-    handleFailureOf(
+  private void verify(MirroredKeys known, Bytes oldest) {
+    var unused =
         source
             .kv()
             .get(KeyRange.key(oldest), GetOptions::countOnly)
@@ -166,7 +176,7 @@ final class QueueFollower implements WatchListener {
                   if (!isStopped && found.count() == 0 && known.isOldest(oldest)) {
                     owner.onOutdated();
                   }
-                }));
+                });
   }
 
   @Override
