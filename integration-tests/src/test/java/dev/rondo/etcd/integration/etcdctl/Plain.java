@@ -4,8 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
  * <p>Ids become numbers in the order in which they appear.
  */
 final class Plain {
-  private static final Pattern HEXADECIMAL_ID = Pattern.compile(" *\\b[0-9a-f]{12,16}\\b");
-  private static final Pattern DECIMAL_ID = Pattern.compile("\\b\\d{14,20}\\b");
+  /** An id in hexadecimal or decimal digits, with the spaces that pad it. */
+  private static final Pattern ID = Pattern.compile(" *\\b([0-9a-f]{12,16}|\\d{17,20})\\b");
 
   private static final Pattern INITIAL_CLUSTER =
       Pattern.compile("(?<=ETCD_INITIAL_CLUSTER=\")[^\"]*");
@@ -60,6 +62,7 @@ final class Plain {
   private final Map<String, String> addresses = new HashMap<>();
   private final Map<Long, String> ids = new HashMap<>();
   private final Map<Pattern, String> known = new LinkedHashMap<>();
+  private int idCount;
 
   Plain(EtcdCluster cluster, EtcdVersion version) {
     this.version = version.toString();
@@ -74,7 +77,7 @@ final class Plain {
 
   /** Replaces this id wherever it appears. The general patterns miss short ids. */
   private void know(long id) {
-    var number = numbered(id);
+    var number = numbered(List.of(id));
     known.put(Pattern.compile("\\b" + Long.toUnsignedString(id) + "\\b"), number);
     known.put(Pattern.compile(" *\\b" + Long.toHexString(id) + "\\b"), " " + number);
   }
@@ -89,8 +92,7 @@ final class Plain {
       plain = plain.replace(address.getKey(), address.getValue());
     }
     plain = replaceAll(known, plain);
-    plain = DECIMAL_ID.matcher(plain).replaceAll(found -> numbered(found, 10));
-    plain = HEXADECIMAL_ID.matcher(plain).replaceAll(found -> " " + numbered(found, 16));
+    plain = ID.matcher(plain).replaceAll(found -> " " + numbered(valuesOf(found.group(1))));
     plain = replaceAll(FIGURES, plain);
     return INITIAL_CLUSTER.matcher(plain).replaceAll(Plain::inOrderOfNames);
   }
@@ -108,11 +110,23 @@ final class Plain {
     return Stream.of(found.group().split(",", -1)).sorted().collect(joining(","));
   }
 
-  private String numbered(MatchResult found, int radix) {
-    return numbered(Long.parseUnsignedLong(found.group().strip(), radix));
+  /** Returns the values that the digits may stand for. A hexadecimal id may have no letters. */
+  private static List<Long> valuesOf(String digits) {
+    var values = new ArrayList<Long>();
+    if (digits.length() <= 16) {
+      values.add(Long.parseUnsignedLong(digits, 16));
+    }
+    if (digits.chars().allMatch(Character::isDigit)) {
+      values.add(Long.parseUnsignedLong(digits));
+    }
+    return values;
   }
 
-  private String numbered(long id) {
-    return ids.computeIfAbsent(id, any -> "ID" + ids.size());
+  /** Returns the number of an id that has one of these values. */
+  private String numbered(List<Long> values) {
+    var earlier = values.stream().filter(ids::containsKey).findFirst();
+    var number = earlier.map(ids::get).orElseGet(() -> "ID" + idCount++);
+    values.forEach(value -> ids.put(value, number));
+    return number;
   }
 }
