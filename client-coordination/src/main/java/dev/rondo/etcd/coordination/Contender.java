@@ -14,7 +14,7 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.mirror.QueueMirror;
 import dev.rondo.etcd.coordination.mirror.Waiter;
-import dev.rondo.etcd.coordination.shared.FutureFailures;
+import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.GetOptions;
@@ -242,10 +242,10 @@ final class Contender<H extends HeldLock> {
                   } else if (thrown == null) {
                     outcome.complete(Optional.empty());
                   } else if (!outcome.isDone()
-                      && reader.shouldReadAgain(FutureFailures.unwrapped(thrown))) {
+                      && reader.shouldReadAgain(CompletionExceptions.unwrapped(thrown))) {
                     joinIfListedAsFree(own);
                   } else {
-                    fail(FutureFailures.unwrapped(thrown));
+                    fail(CompletionExceptions.unwrapped(thrown));
                   }
                 });
   }
@@ -430,7 +430,7 @@ final class Contender<H extends HeldLock> {
             .whenComplete(
                 (queue, failure) -> {
                   if (failure != null) {
-                    readFailed(own, FutureFailures.unwrapped(failure));
+                    readFailed(own, CompletionExceptions.unwrapped(failure));
                   } else {
                     decide(own, queue, revision);
                   }

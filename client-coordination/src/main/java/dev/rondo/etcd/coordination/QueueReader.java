@@ -10,9 +10,9 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.coordination.mirror.QueueSource;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
+import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.coordination.shared.ForeignKeys.Finding;
-import dev.rondo.etcd.coordination.shared.FutureFailures;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
@@ -95,7 +95,7 @@ final class QueueReader {
       try {
         return reader.readAll(values).join();
       } catch (EtcdException | CompletionException e) {
-        Throwable failure = FutureFailures.unwrapped(e);
+        Throwable failure = CompletionExceptions.unwrapped(e);
         Duration timeout = recipes.kv().settings().timeout();
         if (!reader.shouldReadAgain(failure)
             || recipes.scheduler().since(start).compareTo(timeout) > 0) {

@@ -47,7 +47,7 @@ final class MirroredKeys {
     revision = change.revision();
     if (!(change instanceof WatchEvent.Put put)) {
       releasedAt.remove(change.key());
-      // Go's mutex reuses key names, so the deleted key may be a later one than the entry's.
+      // Go's mutex reuses key names, so the event may belong to a newer key with the same name.
       Entry removed = entries.remove(change.key());
       return removed != null && change.prevKv().filter(removed.identity()::matches).isPresent();
     }

@@ -7,7 +7,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
-import dev.rondo.etcd.coordination.shared.FutureFailures;
+import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.coordination.shared.PendingWatches;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -111,7 +111,7 @@ final class QueueFollower implements WatchListener {
     if (thrown == null || isStopped) {
       return;
     }
-    if (FutureFailures.unwrapped(thrown) instanceof EtcdException known
+    if (CompletionExceptions.unwrapped(thrown) instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER) {
       owner.onOutdated();
     } else {

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * their own, and never have to read the whole queue.
  *
  * <p>etcd and its proxy have had bugs that lose watch events, so mutual exclusion must not rely on
- * the watch alone. The transaction that puts a contender's key also counts the keys ahead of it,
- * and the mirror gives the contender its turn only if the mirror's count was the same, and each of
- * those keys has since been deleted.
+ * the watch alone. The transaction that puts a contender's key also counts the keys ahead of it.
+ * The mirror gives the contender its turn only after it has seen the deletion of that many older
+ * keys.
  *
  * <p>The mirror is only a shortcut. If the queue cannot be mirrored, the mirror closes, and each
  * {@link Waiter} reads the queue itself. Confined to the client's task loop.

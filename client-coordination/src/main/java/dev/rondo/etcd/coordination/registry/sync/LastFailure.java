@@ -3,7 +3,7 @@ package dev.rondo.etcd.coordination.registry.sync;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.coordination.shared.FutureFailures;
+import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +28,7 @@ final class LastFailure {
   }
 
   void set(Throwable thrown) {
-    Throwable cause = FutureFailures.unwrapped(thrown);
+    Throwable cause = CompletionExceptions.unwrapped(thrown);
     EtcdException next =
         cause instanceof EtcdException known
             ? known

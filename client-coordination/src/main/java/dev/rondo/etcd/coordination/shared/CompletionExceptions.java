@@ -3,8 +3,8 @@ package dev.rondo.etcd.coordination.shared;
 import java.util.concurrent.CompletionException;
 
 /** Helps with the exceptions that futures pass to their callbacks. */
-public final class FutureFailures {
-  private FutureFailures() {}
+public final class CompletionExceptions {
+  private CompletionExceptions() {}
 
   /** Removes the wrapper that a dependent stage of a future puts around a failure, if any. */
   public static Throwable unwrapped(Throwable failure) {
