@@ -164,10 +164,10 @@ final class QueueFollower implements WatchListener {
 
   /**
    * Checks that the oldest key still exists. If the watch had lost its deletion, all waiters would
-   * wait forever. A failed read is ignored, because the next verification repeats it.
+   * wait forever.
    */
   private void verify(MirroredKeys known, Bytes oldest) {
-    var unused =
+    handleFailureOf(
         source
             .kv()
             .get(KeyRange.key(oldest), GetOptions::countOnly)
@@ -176,7 +176,7 @@ final class QueueFollower implements WatchListener {
                   if (!isStopped && found.count() == 0 && known.isOldest(oldest)) {
                     owner.onOutdated();
                   }
-                });
+                }));
   }
 
   @Override
