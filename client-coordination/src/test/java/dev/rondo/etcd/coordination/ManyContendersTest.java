@@ -15,19 +15,7 @@ import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.RequestCounter;
-import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
-import dev.rondo.etcd.wire.TxnResponse;
-import dev.rondo.etcd.wire.WatchResponse;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ManyContendersTest extends TwoProcesses {
   private final RequestCounter transactions =
       RequestCounter.ofMessages(TxnRequest.class::isInstance);
-  private final EventDropper dropper = new EventDropper();
+  private final FaultyProxy proxy = new FaultyProxy();
   private final SimulatedProcess busyProcess = cluster.newProcess();
   private final CoordinationClient busy =
       CoordinationClient.over(
@@ -52,10 +40,7 @@ class ManyContendersTest extends TwoProcesses {
               busyProcess,
               Connection.builder()
                   .grpc(
-                      GrpcTuning.builder()
-                          .interceptor(transactions)
-                          .interceptor(dropper)
-                          .build())));
+                      GrpcTuning.builder().interceptor(transactions).interceptor(proxy).build())));
 
   @Test
   void theLockChangesHandsInOrderWithoutReadingTheQueue() {
@@ -116,13 +101,13 @@ class ManyContendersTest extends TwoProcesses {
   @Test
   void aLostWatchEventDoesNotLetAWaiterPassAnotherClient() {
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     waiting.add(queueFor(second.lock("a")));
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
 
     waiting.add(queueFor(busy.lock("a")));
 
-    assertThat(dropper.dropped).isOne();
+    assertThat(proxy.droppedResponses).isOne();
     assertServedInOrder(waiting);
   }
 
@@ -144,7 +129,7 @@ class ManyContendersTest extends TwoProcesses {
   @Test
   void aHandoverWithinTheClientNeedsNoWatchEvent() {
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
 
     assertServedInOrder(waiting);
   }
@@ -153,11 +138,11 @@ class ManyContendersTest extends TwoProcesses {
   @Test
   void aHandoverDoesNotPassAnotherClientAfterAGapInTheEvents() {
     List<CompletableFuture<HeldLock>> waiting = queueInOrder(3);
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     cluster.await(waiting.remove(0)).close();
     cluster.advance(MOMENT);
     CompletableFuture<HeldLock> other = queueFor(second.lock("a"));
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
     CompletableFuture<HeldLock> last = queueFor(busy.lock("a"));
 
     waiting.forEach(attempt -> cluster.await(attempt).close());
@@ -170,22 +155,22 @@ class ManyContendersTest extends TwoProcesses {
   @Test
   void aLateResponseToTheReleaseDoesNotDelayTheNextWaiter() {
     List<CompletableFuture<HeldLock>> waiting = queueInOrder(3);
-    dropper.withholdsDeletionResponses = true;
+    proxy.withholdsDeletionResponses = true;
 
     var unused = cluster.await(waiting.get(0)).closeAsync();
     cluster.advance(MOMENT);
 
     assertThat(waiting.get(1)).isCompleted();
-    dropper.withholdsDeletionResponses = false;
+    proxy.withholdsDeletionResponses = false;
   }
 
   @Test
   void aHandoverSkipsAWaiterWhoseKeyWasDeletedUnnoticed() {
     List<CompletableFuture<HeldLock>> waiting = queueInOrder(6);
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     kv.delete(queue().get(1).key());
     cluster.advance(MOMENT);
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
 
     cluster.await(waiting.remove(0)).close();
     cluster.advance(MOMENT);
@@ -211,9 +196,9 @@ class ManyContendersTest extends TwoProcesses {
   void aWaiterIsServedIfTheEventForItsOwnKeyIsLost() {
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
 
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     waiting.add(queueFor(busy.lock("a")));
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
 
     assertServedInOrder(waiting);
   }
@@ -223,10 +208,10 @@ class ManyContendersTest extends TwoProcesses {
     HeldLock held = second.lock("a").acquire(FOREVER);
     CompletableFuture<HeldLock> next = queueFor(second.lock("a"));
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     held.close();
     cluster.advance(MOMENT);
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
 
     cluster.await(next).close();
 
@@ -238,15 +223,46 @@ class ManyContendersTest extends TwoProcesses {
     HeldLock held = second.lock("a").acquire(FOREVER);
     List<CompletableFuture<HeldLock>> waiting = queueTogether(6);
     cluster.advance(ofSeconds(12));
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     held.close();
     cluster.advance(MOMENT);
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
 
     cluster.advance(ofSeconds(6));
 
-    assertThat(dropper.dropped).isOne();
+    assertThat(proxy.droppedResponses).isOne();
     assertThat(waiting).anyMatch(CompletableFuture::isDone);
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void waitersAreServedIfTheOldestKeyCannotBeVerified() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueBehindTheHolder(6);
+    proxy.dropsEvents = true;
+    held.close();
+    cluster.advance(MOMENT);
+    proxy.dropsEvents = false;
+    proxy.failsCountsUnder = "a/";
+
+    cluster.advance(ofSeconds(16)); // the next verification is retried until its call times out
+
+    assertThat(proxy.failedCounts).isPositive();
+    assertThat(waiting.get(0)).isCompleted();
+    assertServedInOrder(waiting);
+  }
+
+  /** etcd omits the previous value of a key if that value has just been compacted. */
+  @Test
+  void waitersAreServedIfDeletionsLackThePreviousValue() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueBehindTheHolder(6);
+    proxy.removesPreviousValues = true;
+
+    held.close();
+    cluster.advance(MOMENT);
+
+    assertThat(waiting.get(0)).isCompleted();
     assertServedInOrder(waiting);
   }
 
@@ -258,19 +274,19 @@ class ManyContendersTest extends TwoProcesses {
     String goKey = "a/" + Long.toHexString(lease.value());
     kv.put(goKey, "", put -> put.lease(lease));
     List<CompletableFuture<HeldLock>> openers = queueTogether(4);
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     CompletableFuture<HeldLock> other = queueFor(second.lock("a"));
     kv.delete(goKey);
     cluster.advance(MOMENT);
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
     CompletableFuture<HeldLock> last = queueFor(busy.lock("a"));
     openers.forEach(opener -> opener.cancel(true));
     cluster.advance(ofMillis(50));
 
-    dropper.isDropping = true;
+    proxy.dropsEvents = true;
     kv.put(goKey, "", put -> put.lease(lease));
     cluster.advance(ofMillis(50));
-    dropper.isDropping = false;
+    proxy.dropsEvents = false;
     kv.delete(goKey);
     cluster.advance(ofSeconds(2));
 
@@ -440,6 +456,16 @@ class ManyContendersTest extends TwoProcesses {
     return attempts;
   }
 
+  /** Returns attempts in the order of their keys. All of them wait on the mirror. */
+  private List<CompletableFuture<HeldLock>> queueBehindTheHolder(int count) {
+    List<CompletableFuture<HeldLock>> openers = queueTogether(4);
+    List<CompletableFuture<HeldLock>> attempts =
+        Stream.generate(() -> queueFor(busy.lock("a"))).limit(count).toList();
+    openers.forEach(opener -> opener.cancel(true));
+    cluster.advance(ofSeconds(2));
+    return attempts;
+  }
+
   /** Releases one holder after the other, and checks that only the oldest key's contender holds. */
   private void assertServedInOrder(List<CompletableFuture<HeldLock>> attempts) {
     List<CompletableFuture<HeldLock>> waiting = new ArrayList<>(attempts);
@@ -472,51 +498,5 @@ class ManyContendersTest extends TwoProcesses {
 
   private List<String> watchedKeys() {
     return cluster.members().stream().flatMap(member -> member.watchedKeys().stream()).toList();
-  }
-
-  /** Imitates a proxy that loses watch events, or the responses to handovers. */
-  private static final class EventDropper implements ClientInterceptor {
-    boolean isDropping;
-    boolean withholdsDeletionResponses;
-    int dropped;
-
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-        @Override
-        public void start(Listener<R> listener, Metadata headers) {
-          super.start(
-              new SimpleForwardingClientCallListener<>(listener) {
-                private boolean isWithheld;
-
-                @Override
-                public void onClose(Status status, Metadata trailers) {
-                  if (!isWithheld) {
-                    super.onClose(status, trailers);
-                  }
-                }
-
-                @Override
-                public void onMessage(R message) {
-                  isWithheld =
-                      withholdsDeletionResponses
-                          && message instanceof TxnResponse txn
-                          && txn.getResponsesList().stream()
-                              .anyMatch(ResponseOp::hasResponseDeleteRange);
-                  if (isDropping
-                      && message instanceof WatchResponse events
-                      && events.getEventsCount() > 0) {
-                    dropped++;
-                    request(1);
-                  } else {
-                    super.onMessage(message);
-                  }
-                }
-              },
-              headers);
-        }
-      };
-    }
   }
 }
