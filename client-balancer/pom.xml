@@ -16,7 +16,6 @@
   <description>Endpoints, resolver, balancer, credentials and retry: the connection under all clients.</description>
 
   <properties>
-    <balancer.debuglevel>source,lines</balancer.debuglevel>
     <quick.forks>2</quick.forks>
     <slow.forks>3</slow.forks>
     <test.concurrent>true</test.concurrent>
@@ -190,19 +189,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <!-- See "Size of the jars" in docs/decisions/libraries.md. -->
-              <debuglevel>${balancer.debuglevel}</debuglevel>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

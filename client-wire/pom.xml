@@ -83,10 +83,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- Nobody debugs generated code, and debug information would make up a fifth of the jar. -->
-              <debuglevel>none</debuglevel>
-              <parameters>false</parameters>
-              <!-- Nor does anybody correct it. -->
+              <!-- Nobody corrects generated code, so it is not linted. -->
               <compilerArgs combine.self="override">
                 <arg>-Xlint:-module,-requires-transitive-automatic</arg>
               </compilerArgs>

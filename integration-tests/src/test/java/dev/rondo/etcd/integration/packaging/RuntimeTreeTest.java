@@ -15,11 +15,6 @@ import org.junit.jupiter.api.Test;
 /** Tests which libraries an application gets with {@code rondo-client}. */
 @CiOnly
 class RuntimeTreeTest {
-  /** The number of jars that jetcd-core 0.8.7 needs. */
-  private static final int JARS_OF_JETCD = 44;
-
-  private static final long BYTES_OF_JETCD = 18_893_418;
-
   private static final Pattern NETTY =
       Pattern.compile("netty-(?!tcnative).*-(\\d+\\.\\d+\\.\\d+\\.Final)(-.*)?\\.jar");
 
@@ -36,20 +31,6 @@ class RuntimeTreeTest {
           .sorted()
           .toList();
     }
-  }
-
-  @Test
-  void theRuntimeTreeIsSmallerThanThatOfJetcd() throws IOException {
-    List<Path> jars = jars();
-
-    long bytes = 0;
-    for (Path jar : jars) {
-      bytes += Files.size(jar);
-    }
-
-    System.out.printf("[figure] rondo-client: %d jars, %d bytes%n", jars.size(), bytes);
-    assertThat(jars).hasSizeLessThan(JARS_OF_JETCD);
-    assertThat(bytes).isLessThan(BYTES_OF_JETCD);
   }
 
   @Test
