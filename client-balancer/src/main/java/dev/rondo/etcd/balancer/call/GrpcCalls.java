@@ -131,6 +131,21 @@ public record GrpcCalls(
   }
 
   @Override
+  public Route route() {
+    return context.channel().route();
+  }
+
+  @Override
+  public boolean doAllMembersCheckGets() {
+    return context.channel().cluster().doAllMembersCheckGets();
+  }
+
+  @Override
+  public boolean hasCredentials() {
+    return context.channel().hasCredentials();
+  }
+
+  @Override
   public List<AlarmMember> knownAlarms() {
     return context.channel().cluster().alarms();
   }

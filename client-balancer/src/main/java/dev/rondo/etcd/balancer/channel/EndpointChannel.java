@@ -8,7 +8,9 @@ import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.Pin;
@@ -33,6 +35,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class EndpointChannel {
   private final ConnectionSettings settings;
+  private final ProbeCredentials credentials;
   private final KnownCluster cluster = new KnownCluster();
   private final ChannelKeeper keeper;
   private volatile List<Endpoint> endpoints;
@@ -46,6 +49,7 @@ public final class EndpointChannel {
    */
   public EndpointChannel(ChannelContext context, List<Endpoint> endpoints) {
     this.settings = context.settings();
+    this.credentials = context.probeCredentials();
     this.endpoints = endpoints;
     this.keeper = new ChannelKeeper(context, cluster, this::endpoints);
   }
@@ -232,6 +236,16 @@ public final class EndpointChannel {
    */
   public boolean awaitsLeader() {
     return keeper.current().read(balancer -> balancer.publisher().awaitsLeader(), false);
+  }
+
+  /** See {@link Calls#route}. */
+  public Calls.Route route() {
+    return keeper.current().read(balancer -> balancer.publisher().route(), Calls.Route.UNKNOWN);
+  }
+
+  /** See {@link Calls#hasCredentials}. */
+  public boolean hasCredentials() {
+    return credentials.hasAny();
   }
 
   /** Returns whether plain writes may be waiting because a connection has stopped answering. */

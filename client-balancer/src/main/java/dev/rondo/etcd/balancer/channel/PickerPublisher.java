@@ -7,10 +7,12 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.Calls.Route;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.routing.EndpointPicker;
 import dev.rondo.etcd.balancer.routing.PickStrategy;
 import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.ConnectivityState;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives gRPC a new picker whenever the connections that calls may use have changed, or the errors
  * of the unreachable endpoints have changed. Runs in gRPC's synchronization context, except for
- * {@link #leader}, {@link #awaitsLeader} and {@link #holdsWrites}.
+ * {@link #leader}, {@link #route}, {@link #awaitsLeader} and {@link #holdsWrites}.
  */
 final class PickerPublisher {
   private final Helper helper;
@@ -41,6 +43,7 @@ final class PickerPublisher {
   // calls of each kind evenly.
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
   private volatile PickTargets inEffect = PickTargets.NONE; // of the picker that gRPC is using
+  private volatile Route route = Route.UNKNOWN; // changes before gRPC gets the picker
   private @Nullable PickTargets published;
   private @Nullable SubchannelPicker picker; // the picker for the published targets
   private Map<Endpoint, Code> publishedFailures = Map.of();
@@ -76,6 +79,7 @@ final class PickerPublisher {
     }
     boolean isSame = targets.equals(published) && codes.equals(publishedFailures);
     published = targets;
+    route = routeOf(targets);
     publishedFailures = codes;
     if (isSame && misconfiguration == null) {
       return; // a new picker would make gRPC pick again for all waiting calls
@@ -101,6 +105,20 @@ final class PickerPublisher {
         isConnected ? ConnectivityState.READY : ConnectivityState.CONNECTING, picker);
     // gRPC may install the picker in a task of its own, so queue this update behind that task.
     timers.context().execute(() -> inEffect = targets);
+  }
+
+  private static Route routeOf(PickTargets targets) {
+    if (targets.all().isEmpty()) {
+      return Route.UNKNOWN;
+    }
+    return targets.all().stream().anyMatch(EndpointConnection::isThroughProxy)
+        ? Route.PROXY
+        : Route.DIRECT;
+  }
+
+  /** See {@link EndpointChannel#route}. */
+  Route route() {
+    return route;
   }
 
   /** Fails all calls, because none of them can succeed. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.cluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;
 import java.util.HashSet;
@@ -27,6 +28,10 @@ public final class KnownCluster {
   /** Matches etcd 3.5.0 to 3.5.6, which may crash when a read-only transaction is cancelled. */
   private static final Pattern FRAGILE_VERSION = Pattern.compile("3\\.5\\.[0-6](\\D.*)?");
 
+  /** Matches etcd 3.7 and newer, where every member checks the gets of a transaction. */
+  private static final Pattern CHECKS_GETS =
+      Pattern.compile("(3\\.([7-9]|\\d{2,})|([4-9]|\\d{2,})\\.\\d+)\\..*");
+
   /**
    * Limits how many witnesses (endpoints that have led to this cluster) are remembered. Without a
    * limit, the map would keep growing as DNS or the member list replaces endpoints over the years.
@@ -42,6 +47,7 @@ public final class KnownCluster {
   private final RestoreDetector store = new RestoreDetector();
   private volatile LeaderTracker leader = new LeaderTracker();
   private volatile boolean areReadTxnsSafe;
+  private volatile boolean doAllMembersCheckGets;
   private volatile List<AlarmMember> alarms = List.of();
 
   // The following fields are guarded by this.
@@ -193,17 +199,21 @@ public final class KnownCluster {
   }
 
   /**
-   * Records that a member is connected, and whether its etcd version is safe for read-only
-   * transactions.
+   * Records that a member is connected, and which transactions are safe with the etcd versions that
+   * it reports.
    *
-   * @param version the member's etcd version; empty if the member has not reported it
+   * @param report null if the member has not reported anything
    * @param isAlone whether this is the only connected member at its endpoint. If so, and its
    *     version is known, the unsafe versions recorded earlier for that endpoint are forgotten.
    *     They may come from a member that has since been replaced, and would otherwise keep
    *     read-only transactions marked as unsafe.
    */
-  public synchronized void reached(MemberKey member, String version, boolean isAlone) {
+  public synchronized void reached(
+      MemberKey member, @Nullable MemberReport report, boolean isAlone) {
     wasReached = true;
+    doAllMembersCheckGets =
+        report != null && CHECKS_GETS.matcher(report.clusterVersion()).matches();
+    String version = report == null ? "" : report.version();
     if (isAlone && !version.isEmpty()) {
       fragile.removeIf(earlier -> earlier.endpoint().equals(member.endpoint()));
     }
@@ -222,6 +232,11 @@ public final class KnownCluster {
    */
   public boolean areReadTxnsSafe() {
     return areReadTxnsSafe;
+  }
+
+  /** Returns whether the latest report shows that no member is older than etcd 3.7. */
+  public boolean doAllMembersCheckGets() {
+    return doAllMembersCheckGets;
   }
 
   synchronized void choose(long clusterId) {

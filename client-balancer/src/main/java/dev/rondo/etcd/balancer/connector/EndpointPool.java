@@ -146,7 +146,7 @@ public final class EndpointPool implements SearchedEndpoint {
         new ConnectedMember(
             made, context.timers(), context.leaders(), this::reportReceived, this::drop);
     MemberKey key = member.key();
-    context.cluster().reached(key, report == null ? "" : report.version(), !isConnected());
+    context.cluster().reached(key, report, !isConnected());
     if (report != null) {
       member.accept(report);
     }
@@ -314,7 +314,7 @@ public final class EndpointPool implements SearchedEndpoint {
     if (hasChanged) {
       // Record the version again, because the member may reveal it only once the client has a
       // token.
-      context.cluster().reached(member.key(), report.version(), members.size() == 1);
+      context.cluster().reached(member.key(), report, members.size() == 1);
       context.leaders().memberChanged(member.report(), report);
     }
     member.accept(report);

@@ -37,6 +37,16 @@ public interface Calls {
     Calls calls();
   }
 
+  /** How requests currently reach etcd. */
+  enum Route {
+    /** No member is connected. */
+    UNKNOWN,
+    /** The client has not recognized an L7 proxy on any of its connections. */
+    DIRECT,
+    /** At least one connection leads through an L7 proxy, which may repeat requests. */
+    PROXY
+  }
+
   /**
    * Returns the {@code Calls} of {@code connection}, with the default settings. Its futures
    * complete on I/O threads, and are meant for {@link Blocking#await}.
@@ -230,6 +240,27 @@ public interface Calls {
    */
   default boolean areReadTxnsSafe() {
     return true;
+  }
+
+  /** Returns how requests currently reach etcd. Sends no request. */
+  default Route route() {
+    return Route.DIRECT;
+  }
+
+  /**
+   * Returns whether all members, connected or not, are known to check the gets of a transaction
+   * that writes. etcd does that since 3.7.
+   */
+  default boolean doAllMembersCheckGets() {
+    return true;
+  }
+
+  /**
+   * Returns whether the client has a password, a token or a client certificate, from which etcd may
+   * derive a user with limited permissions.
+   */
+  default boolean hasCredentials() {
+    return false;
   }
 
   /**

@@ -90,7 +90,12 @@ public record Rpc<Q, R>(
      * requests, such as a lease grant, this is avoided because etcd may reject the retry if the
      * first attempt has been applied.
      */
-    OVERLAPPING_ATTEMPTS
+    OVERLAPPING_ATTEMPTS,
+    /**
+     * The request must not pass through an L7 proxy, which might repeat it. If the picker chooses a
+     * connection through such a proxy, the call fails with {@code FAILED_PRECONDITION} instead.
+     */
+    DIRECT_ONLY
   }
 
   Rpc<Q, R> as(Idempotency other) {
@@ -117,6 +122,11 @@ public record Rpc<Q, R>(
    */
   public Rpc<Q, R> limitedTo(int bytes) {
     return new Rpc<>(operation, method, header, kind, traits, inWireClass, bytes);
+  }
+
+  /** Returns a copy of this RPC with the trait {@link Trait#DIRECT_ONLY}. */
+  public Rpc<Q, R> directOnly() {
+    return with(Trait.DIRECT_ONLY);
   }
 
   /** Returns whether this RPC has the trait. */

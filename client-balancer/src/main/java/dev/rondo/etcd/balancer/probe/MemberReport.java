@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param leaderId the ID of the leader in this term; 0 if the member has no leader
  * @param isLearner whether the member is a learner, which does not vote
  * @param version the member's etcd version; empty if not reported
+ * @param clusterVersion a version that no member of the cluster is older than, such as {@code
+ *     3.7.0}; empty if unknown. This is the member's storage version, which follows the version of
+ *     the oldest member, and is lowered before a downgrade
  * @param alarms the alarms of the whole cluster; empty in a partial report
  */
 public record MemberReport(
@@ -27,6 +30,7 @@ public record MemberReport(
     long leaderId,
     boolean isLearner,
     String version,
+    String clusterVersion,
     List<AlarmMember> alarms) {
   private static final Pattern RENEWS_WHEN_DEPOSED =
       Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))(\\D.*)?");
@@ -46,11 +50,12 @@ public record MemberReport(
           status.getLeader(),
           status.getIsLearner(),
           status.getVersion(),
+          status.getStorageVersion(),
           StatusAlarms.of(status.getErrorsList()));
     }
     boolean isLearner = response.code() == Code.NOT_SUPPORTED_FOR_LEARNER;
     return response.message() != null || isLearner
-        ? new MemberReport(clusterId, memberId, 0, 0, isLearner, "", List.of())
+        ? new MemberReport(clusterId, memberId, 0, 0, isLearner, "", "", List.of())
         : null;
   }
 
@@ -59,7 +64,7 @@ public record MemberReport(
    * L7 load balancer, where the next request may reach any member.
    */
   public MemberReport ofAnyMember() {
-    return new MemberReport(clusterId, 0, term, leaderId, false, version, alarms);
+    return new MemberReport(clusterId, 0, term, leaderId, false, version, clusterVersion, alarms);
   }
 
   /**

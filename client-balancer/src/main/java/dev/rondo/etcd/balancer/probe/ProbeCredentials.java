@@ -48,6 +48,11 @@ public final class ProbeCredentials {
     return tokens.get() != null && mayPresentCertificate.getAsBoolean();
   }
 
+  /** Returns whether the client has a password, a token or a client certificate. */
+  public boolean hasAny() {
+    return hasUser() || mayPresentCertificate.getAsBoolean();
+  }
+
   /** Returns whether the client has a password or a token. */
   boolean hasUser() {
     return tokens.get() != null;

@@ -167,6 +167,10 @@ public final class CallAttempt {
     return traits.contains(Rpc.Trait.CONFIRMED_REVISION);
   }
 
+  boolean isDirectOnly() {
+    return traits.contains(Rpc.Trait.DIRECT_ONLY);
+  }
+
   /** Sets the long-lived stream that this attempt belongs to. Only for {@link Kind#STREAM}. */
   public void setMonitoredStream(MonitoredStream given) {
     monitoredStream = given;

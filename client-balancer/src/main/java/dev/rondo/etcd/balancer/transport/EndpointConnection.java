@@ -54,6 +54,11 @@ public final class EndpointConnection {
       Status.UNAVAILABLE.withDescription(
           "the gRPC channel was shut down before the call completed");
 
+  private static final Status NOT_THROUGH_PROXY =
+      Status.FAILED_PRECONDITION.withDescription(
+          "the write was not sent, because the client has just connected through a proxy that may"
+              + " repeat it. Send the write again");
+
   /**
    * The number of responses that must come from the same member before the client assumes that the
    * connection does not lead to an L7 load balancer. If a load balancer chooses among three members
@@ -84,6 +89,7 @@ public final class EndpointConnection {
   private volatile boolean isOpen = true; // until the subchannel is shut down
   private volatile boolean closesSocket; // once no attempt is left
   private volatile boolean hasGoneAway;
+  private volatile boolean isThroughProxy;
   private volatile long usedAt; // see wasUsedSince
   private boolean isUnresponsive; // if true, ending also evicts calls, not only streams
   private boolean mayKeepWatches; // although the connection has ended
@@ -193,12 +199,27 @@ public final class EndpointConnection {
     health.becomeBalancer(/* isProxy= */ false);
   }
 
+  void proxyRecognized() {
+    isThroughProxy = true;
+  }
+
+  /**
+   * Returns whether the response to a probe has revealed an L7 proxy. The first probe is answered
+   * before the connection accepts any attempt.
+   */
+  public boolean isThroughProxy() {
+    return isThroughProxy;
+  }
+
   /**
    * Returns the pick result that sends {@code attempt} on this connection. If the server's limit on
    * concurrent streams has been reached, the result makes the attempt wait instead. gRPC must then
    * be made to pick again once {@code onStreamFree} has run. A withdrawn attempt is dropped.
    */
   public PickResult pick(CallAttempt attempt) {
+    if (isThroughProxy && attempt.isDirectOnly()) {
+      return PickResult.withDrop(NOT_THROUGH_PROXY);
+    }
     if (permits.areLimited() && !attempt.acquireStream(this)) {
       return PickResult.withNoResult();
     }

@@ -25,6 +25,10 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
       MessageMemory.limitResponses(
           CallOptions.DEFAULT.withWaitForReady(), ProbeLimits.MAX_RESPONSE_BYTES);
 
+  /** etcd does not send this response header, but nginx, Envoy and many other L7 proxies add it. */
+  private static final Metadata.Key<String> SERVER =
+      Metadata.Key.of("server", Metadata.ASCII_STRING_MARSHALLER);
+
   private final EndpointConnection connection;
   private final boolean isForEtcd; // false for gRPC's own health service
   private final BiConsumer<@Nullable R, Status> callback;
@@ -70,12 +74,24 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
   }
 
   @Override
+  public void onHeaders(Metadata headers) {
+    lookForProxy(headers);
+  }
+
+  private void lookForProxy(Metadata received) {
+    if (received.containsKey(SERVER)) {
+      connection.proxyRecognized();
+    }
+  }
+
+  @Override
   public void onMessage(R message) {
     response = message;
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
+    lookForProxy(trailers); // an error response may consist of trailers only
     callback.accept(response, status);
   }
 

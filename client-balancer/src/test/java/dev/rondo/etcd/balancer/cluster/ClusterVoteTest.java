@@ -18,7 +18,7 @@ class ClusterVoteTest {
   private final ClusterVote vote = new ClusterVote(Set.of(A, B, C));
 
   private static MemberReport member(long cluster, long id) {
-    return new MemberReport(cluster, id, 2, id, false, "", List.of());
+    return new MemberReport(cluster, id, 2, id, false, "", "", List.of());
   }
 
   @Test

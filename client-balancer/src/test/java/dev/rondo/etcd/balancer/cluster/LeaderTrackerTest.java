@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 class LeaderTrackerTest {
   private static final MemberReport FIRST_LEADS =
-      new MemberReport(1, 1, 2, 1, false, "", List.of());
+      new MemberReport(1, 1, 2, 1, false, "", "", List.of());
   private static final MemberReport SECOND_LEADS =
-      new MemberReport(1, 2, 2, 2, false, "", List.of());
+      new MemberReport(1, 2, 2, 2, false, "", "", List.of());
 
   @Test
   void acceptsADifferentLeaderInTheSameTermOnlyOnceAfterADisconnect() {
