@@ -39,9 +39,9 @@ import java.util.function.Function;
  * method, and can fail in the same ways. In addition, a read throws a {@link DecodingException} if
  * a value cannot be decoded. That exception includes the key.
  *
- * <p>If a distributed lock, read lock or semaphore of Rondo has a name under the prefix, lists,
- * pages, watches and caches skip its keys. The keys of elections and of other clients' locks cannot
- * be told from records with certainty, so the client logs a warning when it finds one.
+ * <p>If a distributed lock, semaphore or election of Rondo has a name under the prefix, lists,
+ * pages, watches and caches skip its keys. The keys of other clients' locks and elections cannot be
+ * told from records with certainty, so the client logs a warning when it finds one.
  *
  * @param <T> the type of the values
  */
@@ -65,7 +65,8 @@ public class TypedKv<T> {
   /**
    * Returns a view whose {@link #list}, {@link #page} and {@link #pageAfter} skip values that
    * cannot be decoded, and report each of them to {@code listener}. By default, a single
-   * undecodable value makes these methods fail.
+   * undecodable value makes these methods fail. In the view's caches, {@link TypedCache#values}
+   * skips an undecodable value in the same way if the key has no last good value.
    */
   public TypedKv<T> skippingUndecodable(Consumer<DecodingException> listener) {
     return new TypedKv<>(kv, keys.skipping(listener));

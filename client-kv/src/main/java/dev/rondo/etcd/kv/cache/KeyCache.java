@@ -130,7 +130,8 @@ public interface KeyCache extends AutoCloseable {
    * <i>watch heartbeat</i>. The staleness is therefore normally at most about one heartbeat
    * interval, which is 1 s by default. It grows while no member confirms that the cache is up to
    * date, while changes are delayed by the network, and while the cache is catching up or
-   * reloading.
+   * reloading. For a typed cache, it also grows while the cache returns a key's last good value in
+   * place of a value that it cannot decode.
    */
   default Duration staleness() {
     throw new UnsupportedOperationException(

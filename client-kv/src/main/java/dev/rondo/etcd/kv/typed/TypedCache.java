@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.typed;
 
+import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.kv.cache.CacheListener;
@@ -20,8 +21,9 @@ import java.util.Optional;
  * <p>Thread-safe. All readers share the decoded objects, so your value type should be immutable.
  *
  * <p>If a value cannot be decoded, the client logs a warning with its key. The key then keeps the
- * last value that this cache could decode, or is absent if there was none. Other keys are not
- * affected.
+ * last value that this cache could decode. Until the key is corrected or deleted, the {@linkplain
+ * #untyped underlying cache} is {@code STALE}, and its staleness grows. If the key has no last good
+ * value, reading it throws a {@link DecodingException}.
  *
  * <p>If the cache is closed, has ended or is not loaded yet, reads throw the same exceptions as
  * {@link KeyCache#snapshot}.
@@ -34,12 +36,16 @@ public interface TypedCache<T> extends AutoCloseable {
    * etcd.
    *
    * @param key the key without the view's prefix
+   * @throws DecodingException if the value cannot be decoded, and the key has no last good value
    */
   Optional<T> get(String key);
 
   /**
    * Returns an immutable copy of all keys and values at one revision, sorted by key as etcd sorts
    * them. The keys do not include the view's prefix.
+   *
+   * @throws DecodingException if {@link #get} throws for any key, unless the cache was opened from
+   *     a view that skips undecodable values
    */
   Map<String, T> values();
 

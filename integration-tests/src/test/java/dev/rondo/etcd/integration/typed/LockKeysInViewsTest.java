@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.typed;
 
+import dev.rondo.etcd.coordination.Leadership;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -106,7 +107,7 @@ class LockKeysInViewsTest {
     text.watch(change -> watched.add(change.key()));
     String number = "-123456789012345678";
     text.put("a/" + leaseName, "", put -> put.lease(lease));
-    text.put("b/" + leaseName + number, "a value", put -> put.lease(lease));
+    text.put("b/" + leaseName + number + "0", "a value", put -> put.lease(lease));
     text.put("c/" + leaseName + number, "");
     text.put("d/abc" + number, "", put -> put.lease(lease));
     text.put("e/" + leaseName + "-1", "", put -> put.lease(lease));
@@ -131,14 +132,31 @@ class LockKeysInViewsTest {
   }
 
   @Test
-  void theKeysOfAnElectionAndOfAGoLockCauseOneWarningAndDoNotFailAList() {
+  void theKeysOfAnElectionAreSkipped() {
+    List<String> watched = new CopyOnWriteArrayList<>();
+    text.watch(change -> watched.add(change.key()));
+
+    try (Leadership leadership = locks.election("18").campaign("1", PATIENCE)) {
+      leadership.proclaim("2");
+
+      assertThat(numbers.list()).containsOnlyKeys("17");
+      assertThat(numbers.cache().values()).containsOnlyKeys("17");
+    }
+
+    text.put("last", "");
+    await().until(() -> watched.contains("last"));
+    assertThat(watched).containsExactly("last");
+    assertThat(log.text()).doesNotContain(WARNING);
+  }
+
+  @Test
+  void theKeyOfAGoLockCausesOneWarningAndDoesNotFailAList() {
     text.put("17/" + leaseName, "", put -> put.lease(lease));
-    HeldLock leadership = locks.election("18").campaign("me", PATIENCE);
 
     assertThat(numbers.list()).containsOnlyKeys("17");
-    assertThat(text.list()).hasSize(3);
+    assertThat(numbers.cache().values()).containsOnlyKeys("17");
+    assertThat(text.list()).hasSize(2);
 
     assertThat(log.text()).containsOnlyOnce(WARNING);
-    leadership.close();
   }
 }

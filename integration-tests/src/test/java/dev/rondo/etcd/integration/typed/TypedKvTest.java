@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.typed;
 
+import dev.rondo.etcd.kv.cache.CacheState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -244,7 +245,8 @@ class TypedKvTest {
     await().until(() -> heard.equals(List.of("b")));
     assertThatThrownBy(() -> view.get("a")).hasMessageContaining("StackOverflowError");
     try (TypedCache<String> cache = view.cache()) {
-      assertThat(cache.values()).containsOnlyKeys("b");
+      assertThat(cache.get("b")).contains("good");
+      assertThatThrownBy(() -> cache.get("a")).hasMessageContaining("StackOverflowError");
     }
   }
 
@@ -318,17 +320,55 @@ class TypedKvTest {
   @Test
   void aCacheKeepsTheLastGoodValueOfAKeyUntilThatIsDeleted() {
     stock.put("apple", ONE);
-    kv.put("stock/pear", "many");
     try (TypedCache<Stock> cache = stock.cache()) {
       cache.awaitRevision(kv.put("stock/apple", "many").header().revision());
       assertThat(cache.values()).containsExactly(entry("apple", ONE));
 
       stock.delete("apple");
       cache.awaitRevision(kv.put("stock/apple", "more").header().revision());
-      assertThat(cache.get("apple")).isEmpty();
+      assertThatThrownBy(() -> cache.get("apple")).isInstanceOf(DecodingException.class);
 
       cache.awaitRevision(stock.put("apple", TWO).header().revision());
       assertThat(cache.get("apple")).contains(TWO);
+    }
+  }
+
+  @Test
+  void aCacheIsStaleWhileItKeepsALastGoodValue() {
+    stock.put("apple", ONE);
+    stock.put("pear", ONE);
+    List<CacheState> states = new CopyOnWriteArrayList<>();
+    try (TypedCache<Stock> cache = stock.cache()) {
+      cache.untyped().onStateChange(states::add);
+
+      kv.put("stock/apple", "many");
+      kv.put("stock/pear", "many");
+      cache.awaitRevision(stock.put("apple", TWO).header().revision());
+
+      assertThat(cache.values()).containsExactly(entry("apple", TWO), entry("pear", ONE));
+      assertThat(cache.untyped().state()).isEqualTo(CacheState.STALE);
+      await().until(() -> states.contains(CacheState.STALE));
+
+      stock.delete("pear");
+
+      await().until(() -> states.get(states.size() - 1) == CacheState.ACTIVE);
+    }
+  }
+
+  @Test
+  void aCacheWithoutAGoodValueFailsLikeTheView() {
+    kv.put("stock/bad", "many");
+    stock.put("good", ONE);
+    List<DecodingException> skipped = new CopyOnWriteArrayList<>();
+    var ofView = catchThrowableOfType(DecodingException.class, () -> stock.get("bad"));
+
+    try (TypedCache<Stock> cache = stock.cache();
+        TypedCache<Stock> tolerant = stock.skippingUndecodable(skipped::add).cache()) {
+      assertThatThrownBy(() -> cache.get("bad")).hasMessage(ofView.getMessage());
+      assertThatThrownBy(cache::values).hasMessage(ofView.getMessage());
+      assertThat(cache.get("good")).contains(ONE);
+      assertThat(tolerant.values()).containsOnlyKeys("good");
+      assertThat(skipped).hasSize(1);
     }
   }
 

@@ -94,6 +94,26 @@ class EtcdMetricsTest {
   }
 
   @Test
+  void showsATypedCacheAsStaleWhileItKeepsALastGoodValue() {
+    etcd.kv().put("numbers/a", "1");
+    etcd.kv().typed("numbers/", Codec.int64()).cache();
+
+    etcd.kv().put("numbers/a", "one");
+    cluster.advance(Duration.ofSeconds(30));
+    etcd.kv().put("numbers/a", "two");
+    cluster.advance(Duration.ofSeconds(30));
+
+    assertThat(value("caches", "state", "STALE")).isEqualTo(1);
+    assertThat(value("caches.staleness")).isBetween(59.0, 61.0);
+
+    etcd.kv().put("numbers/a", "2");
+    cluster.advance(Duration.ofSeconds(1));
+
+    assertThat(value("caches", "state", "ACTIVE")).isEqualTo(1);
+    assertThat(value("caches.staleness")).isLessThan(2);
+  }
+
+  @Test
   void countsUndecodableValuesFromGetsWatchesCachesAndDirectories() {
     Codec<Integer> numbers =
         Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.utf8()));

@@ -268,6 +268,11 @@ final class CacheContents {
     return mirror == null ? timeout : mirror.codec().explain(timeout);
   }
 
+  /** See {@link CacheMirror#outdatedFor}. */
+  Optional<Duration> mirrorOutdatedFor() {
+    return mirror == null ? Optional.empty() : mirror.outdatedFor();
+  }
+
   boolean isTerminated() {
     return isTerminated;
   }

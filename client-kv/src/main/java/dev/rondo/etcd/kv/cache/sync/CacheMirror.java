@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv.cache.sync;
 
+import java.util.Optional;
+import java.time.Duration;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import java.util.List;
@@ -16,6 +18,12 @@ public interface CacheMirror {
    * and may block.
    */
   void apply(List<CacheChange> changes);
+
+  /**
+   * Returns for how long the mirror has kept an old value in place of one that it could not apply;
+   * empty if the mirror has no such value.
+   */
+  Optional<Duration> outdatedFor();
 
   /** Returns the codec that {@link #apply} runs and waits for. */
   BackgroundCodec<?> codec();

@@ -1,5 +1,11 @@
 package dev.rondo.etcd.kv.cache.sync;
 
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -64,6 +70,9 @@ public final class WatchedKeyCache implements KeyCache {
   private final CacheWaiters waiters;
   private volatile @Nullable CacheEnd end; // written by the watch's listener
   private final CompletableFuture<Void> handedOut = new CompletableFuture<>();
+
+  // One for each state listener. They report the state changes that the watch does not cause.
+  private final List<Runnable> stateRechecks = new CopyOnWriteArrayList<>();
 
   /** Creates a cache that has not started yet; see {@link #start}. */
   public WatchedKeyCache(
@@ -251,10 +260,11 @@ public final class WatchedKeyCache implements KeyCache {
     return options.keepsTrying() && !watch.wasCreated();
   }
 
-  private static CacheState state(WatchState ofWatch, boolean isLoading) {
+  private CacheState state(WatchState ofWatch, boolean isLoading) {
     return switch (ofWatch) {
       case STARTING, RESYNCING -> isLoading ? CacheState.LOADING : CacheState.RELOADING;
-      case ACTIVE, BEHIND -> CacheState.ACTIVE;
+      case ACTIVE, BEHIND ->
+          contents.mirrorOutdatedFor().isPresent() ? CacheState.STALE : CacheState.ACTIVE;
       case STALE -> CacheState.STALE;
       case DISCONNECTED -> isLoading ? CacheState.LOADING : CacheState.DISCONNECTED;
       case ENDED -> CacheState.ENDED;
@@ -264,14 +274,15 @@ public final class WatchedKeyCache implements KeyCache {
 
   @Override
   public Duration staleness() {
-    return watch.staleness();
+    Duration ofWatch = watch.staleness();
+    return contents.mirrorOutdatedFor().filter(age -> age.compareTo(ofWatch) > 0).orElse(ofWatch);
   }
 
   @Override
   public Subscription onStateChange(Consumer<CacheState> listener) {
     Objects.requireNonNull(listener, "listener");
     AtomicReference<CacheState> last = new AtomicReference<>(state());
-    return watch.onStateChange(
+    Consumer<WatchState> report =
         ofWatch -> {
           // A cache that ends closes its watch, so a closed watch can also mean ENDED.
           CacheState next =
@@ -281,8 +292,26 @@ public final class WatchedKeyCache implements KeyCache {
           if (last.getAndSet(next) != next) {
             listener.accept(next);
           }
-        },
-        calls.executor());
+        };
+    Executor serial = new SerialExecutor(calls.executor(), "the listener for the state of a cache");
+    AtomicBoolean isClosed = new AtomicBoolean();
+    Runnable recheck =
+        () ->
+            serial.execute(
+                () -> {
+                  if (!isClosed.get()) {
+                    report.accept(watch.state());
+                  }
+                });
+    stateRechecks.add(recheck);
+    Subscription ofWatch = watch.onStateChange(report, serial);
+    return new NamedSubscription(
+        "state changes",
+        () -> {
+          isClosed.set(true);
+          stateRechecks.remove(recheck);
+          ofWatch.close();
+        });
   }
 
   @Override
@@ -328,6 +357,7 @@ public final class WatchedKeyCache implements KeyCache {
 
     @Override
     public void onBatch(WatchBatch batch) {
+      boolean wasOutdated = contents.mirrorOutdatedFor().isPresent();
       WatchEvent first = batch.events().get(0);
       if (first instanceof WatchEvent.Resynced page) {
         load(page);
@@ -341,6 +371,9 @@ public final class WatchedKeyCache implements KeyCache {
         contents.advance(first.revision());
       }
       waiters.wake();
+      if (contents.mirrorOutdatedFor().isPresent() != wasOutdated) {
+        stateRechecks.forEach(Runnable::run);
+      }
     }
 
     private void load(WatchEvent.Resynced page) {

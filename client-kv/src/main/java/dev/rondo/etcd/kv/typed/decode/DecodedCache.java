@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.typed.decode;
 
+import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
@@ -29,9 +30,7 @@ public final class DecodedCache<T> implements TypedCache<T> {
   @Override
   public Optional<T> get(String key) {
     Bytes whole = contents.keys().key(key);
-    return Optional.ofNullable(readable().get(whole))
-        .map(DecodedContents.DecodedValue::good)
-        .map(TypedEntry::value);
+    return Optional.ofNullable(readable().get(whole)).map(this::value);
   }
 
   @Override
@@ -39,11 +38,26 @@ public final class DecodedCache<T> implements TypedCache<T> {
     Map<String, T> values = new LinkedHashMap<>();
     for (DecodedContents.DecodedValue<T> decoded : readable().values()) {
       TypedEntry<T> good = decoded.good();
-      if (good != null) {
-        values.put(good.key(), good.value());
+      try {
+        values.put(
+            good == null ? contents.keys().name(decoded.stored().key()) : good.key(),
+            value(decoded));
+      } catch (DecodingException e) {
+        contents.keys().skipOrThrow(decoded.stored(), e);
       }
     }
     return Collections.unmodifiableMap(values);
+  }
+
+  /**
+   * Returns the last good value. If there is none, decodes the stored value again, so that each
+   * caller gets an exception with its own stack trace.
+   */
+  private T value(DecodedContents.DecodedValue<T> decoded) {
+    TypedEntry<T> good = decoded.good();
+    return good == null
+        ? DecodingException.decodeEntry(contents.keys().codec(), decoded.stored())
+        : good.value();
   }
 
   private Map<Bytes, DecodedContents.DecodedValue<T>> readable() {

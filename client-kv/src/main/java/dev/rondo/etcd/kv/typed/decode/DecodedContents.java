@@ -1,5 +1,9 @@
 package dev.rondo.etcd.kv.typed.decode;
 
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.time.Duration;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
@@ -35,7 +39,13 @@ public final class DecodedContents<T> implements CacheMirror {
   private final TypedKeys<T> keys;
   private final BackgroundCodec<T> codec;
   private final TypedKeys<T> decoder; // uses the background codec, so only for apply
+  private final Scheduler scheduler;
   private volatile TreePMap<Bytes, DecodedValue<T>> values = TreePMap.empty();
+
+  // The keys that have their last good value in place of the stored one, and since when, oldest
+  // first. Only apply uses the map; other threads read its first value from outdatedSince.
+  private final Map<Bytes, Long> outdated = new LinkedHashMap<>();
+  private volatile @Nullable Long outdatedSince;
 
   /**
    * Creates empty contents. Must be called on the thread that opens the cache, so that {@link
@@ -43,6 +53,7 @@ public final class DecodedContents<T> implements CacheMirror {
    */
   public DecodedContents(TypedKeys<T> keys, Calls calls) {
     this.keys = keys;
+    this.scheduler = calls.scheduler();
     this.codec =
         new BackgroundCodec<>(
             keys.codec(), keys.range(), calls.scheduler(), calls.settings().timeout());
@@ -68,13 +79,26 @@ public final class DecodedContents<T> implements CacheMirror {
   public void apply(List<CacheChange> changes) {
     TreePMap<Bytes, DecodedValue<T>> after = values;
     for (CacheChange change : changes) {
-      if (change instanceof CacheChange.Put put && keys.isRecord(put.kv())) {
-        after = after.plus(put.key(), decode(put.kv(), after.get(put.key())));
+      Bytes key = change.key();
+      DecodedValue<T> decoded =
+          change instanceof CacheChange.Put put && keys.isRecord(put.kv())
+              ? decode(put.kv(), after.get(key))
+              : null;
+      after = decoded == null ? after.minus(key) : after.plus(key, decoded);
+      if (decoded != null && decoded.good() != null && decoded.failure() != null) {
+        outdated.putIfAbsent(key, scheduler.nanoTime());
       } else {
-        after = after.minus(change.key());
+        outdated.remove(key);
       }
     }
     values = after;
+    outdatedSince = outdated.isEmpty() ? null : outdated.values().iterator().next();
+  }
+
+  @Override
+  public Optional<Duration> outdatedFor() {
+    Long since = outdatedSince;
+    return since == null ? Optional.empty() : Optional.of(scheduler.since(since));
   }
 
   @Override
@@ -87,8 +111,8 @@ public final class DecodedContents<T> implements CacheMirror {
       return new DecodedValue<>(kv, decoder.entry(kv), null);
     } catch (DecodingException e) {
       log.warn(
-          "a typed cache ignores an undecodable value, and keeps the key's last good value if there"
-              + " is one: {}. Correct the stored entry or the codec",
+          "a typed cache cannot decode a value, and is stale or fails to read that key until the"
+              + " value changes: {}. Correct the stored entry or the codec",
           e.reason());
       // Keep the last good value only if the key has not been deleted and created again. A
       // difference batch hides such a deletion, so compare the create revisions.

@@ -22,21 +22,17 @@ public final class LockKeyFilter {
 
   private static final Pattern RONDO_SUFFIX = Pattern.compile(NUMBER);
   private static final Pattern RONDO_KEY = Pattern.compile("/r?-?[0-9a-f]{1,16}" + NUMBER + "$");
-  private static final Pattern LOCK_VALUE = Pattern.compile("(permits: [0-9]+)?");
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  /** Returns whether Rondo has created this key for a lock, a read lock or a semaphore. */
+  /** Returns whether Rondo has created this key for a lock, a semaphore or an election. */
   static boolean isLockKey(KeyValue kv) {
-    return kv.version() == 1
-        && RONDO_SUFFIX.matcher(afterLease(kv)).matches()
-        && LOCK_VALUE.matcher(kv.value().utf8()).matches();
+    return RONDO_SUFFIX.matcher(afterLease(kv)).matches();
   }
 
-  /** Returns whether a key has the form of an election's key, or of a Go client's lock key. */
+  /** Returns whether a key has the form of a Go client's lock key. */
   static boolean looksLikeLockKey(KeyValue kv) {
-    String suffix = afterLease(kv);
-    return suffix.isEmpty() ? kv.value().isEmpty() : RONDO_SUFFIX.matcher(suffix).matches();
+    return kv.value().isEmpty() && afterLease(kv).isEmpty();
   }
 
   /** Returns what follows the lease ID, or a slash if the key is not named after its lease. */
@@ -48,7 +44,7 @@ public final class LockKeyFilter {
 
   /** Warns if a key that is being decoded may be a lock key. */
   void checkValue(KeyValue kv, Bytes prefix, boolean isUndecodable) {
-    if (!hasWarned.get() && (looksLikeLockKey(kv) || (isUndecodable && afterLease(kv).isEmpty()))) {
+    if (!hasWarned.get() && (isUndecodable || kv.value().isEmpty()) && afterLease(kv).isEmpty()) {
       warnOnce(prefix);
     }
   }

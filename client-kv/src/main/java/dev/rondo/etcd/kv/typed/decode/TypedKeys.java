@@ -139,11 +139,7 @@ public record TypedKeys<T>(
     };
   }
 
-  /**
-   * Decodes {@code kvs} and adds them to {@code values}. An undecodable value is reported to {@code
-   * skipped} if that is set, and otherwise causes an exception unless its key looks like a lock
-   * key.
-   */
+  /** Decodes the records among {@code kvs}, and adds them to {@code values}. */
   public void addAll(Iterable<KeyValue> kvs, Map<String, T> values) {
     for (KeyValue kv : kvs) {
       try {
@@ -151,12 +147,20 @@ public record TypedKeys<T>(
           values.put(name(kv.key()), decode(kv));
         }
       } catch (DecodingException e) {
-        if (skipped != null) {
-          skipped.accept(e);
-        } else if (!LockKeyFilter.looksLikeLockKey(kv)) {
-          throw e;
-        }
+        skipOrThrow(kv, e);
       }
+    }
+  }
+
+  /**
+   * Handles an undecodable value in a list. The failure is reported to {@code skipped} if that is
+   * set, and is otherwise thrown unless the key looks like another client's lock key.
+   */
+  void skipOrThrow(KeyValue kv, DecodingException failure) {
+    if (skipped != null) {
+      skipped.accept(failure);
+    } else if (!LockKeyFilter.looksLikeLockKey(kv)) {
+      throw failure;
     }
   }
 

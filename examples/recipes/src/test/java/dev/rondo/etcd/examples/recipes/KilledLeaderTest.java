@@ -73,9 +73,7 @@ class KilledLeaderTest {
   @Test
   void theConfigurationAppliesValidValuesAndIgnoresInvalidOnes() throws IOException {
     String key = "config/limits/orders";
-    kv.put(key, "many");
     try (var program = new RecipeProcess(LiveConfiguration.class, endpoints)) {
-      program.awaitOutput("cannot be decoded");
       program.awaitOutput("working with Limits[maxOrders=100, timeoutMillis=2000]");
       LiveConfiguration.limits(etcd).put("orders", new Limits(7, 1_000));
       program.awaitOutput("working with Limits[maxOrders=7, timeoutMillis=1000]");
