@@ -77,20 +77,19 @@ public final class Etcd implements AutoCloseable {
    * Returns clients that see only the keys under {@code prefix}. These clients add the prefix to
    * each key that you pass, and remove it from each key that they return.
    *
-   * @param prefix the key prefix, which is encoded in UTF-8 and must not be empty. End it with a
-   *     separator such as {@code /}, because none is added: the namespace {@code tenant-7} would
-   *     also read and delete the keys of {@code tenant-70}.
+   * @param prefix the key prefix, which is encoded in UTF-8
+   * @throws IllegalArgumentException if the prefix is empty, or ends with a letter or a digit. End
+   *     it with a separator such as {@code /}.
    */
   public EtcdNamespace namespace(String prefix) {
-    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
+    return new EtcdNamespace(kv, leases, coordination).namespace(prefix);
   }
 
   /**
    * Returns clients that see only the keys under a binary {@code prefix}. See {@link
    * #namespace(String)} and {@link KvClient#namespace(Bytes)}.
    *
-   * @param prefix the key prefix, which must not be empty. End it with a separator, because none is
-   *     added.
+   * @param prefix the key prefix, which must not be empty, but needs no separator
    */
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(kv, leases, coordination).namespace(prefix);

@@ -1,7 +1,5 @@
 package dev.rondo.etcd;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
@@ -57,19 +55,20 @@ public final class EtcdNamespace {
   /**
    * Returns a nested namespace, whose prefix is this namespace's prefix followed by {@code prefix}.
    *
-   * @param prefix the text to append, which is encoded in UTF-8 and must not be empty. End it with
-   *     a separator such as {@code /}, because none is added: the namespace {@code tenant-7} would
-   *     also read and delete the keys of {@code tenant-70}.
+   * @param prefix the text to append, which is encoded in UTF-8
+   * @throws IllegalArgumentException if the prefix is empty, or ends with a letter or a digit. End
+   *     it with a separator such as {@code /}.
    */
   public EtcdNamespace namespace(String prefix) {
-    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
+    return new EtcdNamespace(
+        kv.namespace(prefix), leases.namespace(prefix), coordination.namespace(prefix));
   }
 
   /**
    * Returns a nested namespace, whose prefix is this namespace's prefix followed by {@code prefix}.
    *
-   * @param prefix the bytes to append, which must not be empty. End them with a separator, because
-   *     none is added.
+   * @param prefix the bytes to append, which must not be empty, but need no separator; see {@link
+   *     KvClient#namespace(Bytes)}
    */
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(

@@ -203,8 +203,8 @@ public final class CoordinationClient {
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(String)}. */
   public CoordinationClient namespace(String prefix) {
-    Objects.requireNonNull(prefix, "prefix");
-    return namespace(Bytes.utf8(prefix));
+    var leasesInside = leases.namespace(prefix); // checks the prefix
+    return new CoordinationClient(recipes.namespace(Bytes.utf8(prefix)), leasesInside);
   }
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(Bytes)}. */

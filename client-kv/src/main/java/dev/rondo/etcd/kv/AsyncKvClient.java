@@ -680,7 +680,7 @@ public class AsyncKvClient {
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */
   public AsyncKvClient namespace(String prefix) {
-    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
+    return namespace(Namespace.checkedPrefix(prefix));
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(Bytes)}. */

@@ -733,11 +733,12 @@ public class KvClient {
 
   /**
    * Returns a client for the keys under a prefix, encoded in UTF-8; see {@link #namespace(Bytes)}.
-   * End the prefix with a separator, such as {@code /}: the namespace {@code tenant-7} also reads
-   * and deletes the keys of {@code tenant-70}.
+   *
+   * @throws IllegalArgumentException if the prefix is empty, or ends with a letter or a digit. End
+   *     it with a separator such as {@code /}.
    */
   public KvClient namespace(String prefix) {
-    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
+    return namespace(Namespace.checkedPrefix(prefix));
   }
 
   /**
@@ -751,11 +752,9 @@ public class KvClient {
    * the namespace, because its name would be empty. {@link #compact} still affects the whole
    * cluster.
    *
-   * @param prefix must not be empty. It should end with a separator such as {@code /}, because the
-   *     client does not add one. Without a separator, namespaces can overlap: {@code tenant-7}
-   *     contains all keys of {@code tenant-70}, so a range delete in {@code tenant-7} can delete
-   *     them. If the prefix ends with a letter or digit, the client logs a warning for the first
-   *     range delete that carries this risk, whether or not such keys exist.
+   * @param prefix must not be empty. Unlike {@link #namespace(String)}, this method accepts a
+   *     prefix without a separator, such as an ID of fixed length. Make sure that no prefix begins
+   *     with another one, because {@code tenant-7} contains all keys of {@code tenant-70}.
    */
   public KvClient namespace(Bytes prefix) {
     requireNonNull(prefix, "prefix");

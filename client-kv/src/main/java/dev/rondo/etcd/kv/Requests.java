@@ -99,10 +99,7 @@ final class Requests {
   }
 
   DeleteRangeRequest delete(KeyRange range, DeleteRangeRequest options) {
-    if (namespace.mayIncludeNeighbours(requireNonNull(range, "range"))) {
-      calls.shared(MissingSeparatorWarning.class, MissingSeparatorWarning::new).logOnce();
-    }
-    KeyRange keys = namespace.addPrefix(range);
+    KeyRange keys = namespace.addPrefix(requireNonNull(range, "range"));
     return DeleteRangeRequest.newBuilder()
         .setKey(Wire.bytes(keys.start()))
         .setRangeEnd(Wire.bytes(keys.end()))

@@ -523,7 +523,7 @@ public class AsyncLeaseClient {
    * LeaseClient#namespace(String)}.
    */
   public AsyncLeaseClient namespace(String prefix) {
-    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
+    return namespace(Namespace.checkedPrefix(prefix));
   }
 
   /**

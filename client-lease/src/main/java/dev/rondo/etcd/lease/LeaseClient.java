@@ -246,9 +246,12 @@ public class LeaseClient {
   /**
    * Returns a client whose keys are relative to {@code prefix}, encoded as UTF-8; see {@link
    * #namespace(Bytes)}.
+   *
+   * @throws IllegalArgumentException if the prefix is empty, or ends with a letter or a digit. End
+   *     it with a separator such as {@code /}.
    */
   public LeaseClient namespace(String prefix) {
-    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
+    return namespace(Namespace.checkedPrefix(prefix));
   }
 
   /**

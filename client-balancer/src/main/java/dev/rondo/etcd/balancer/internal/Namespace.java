@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -25,6 +27,24 @@ public final class Namespace {
   private Namespace(Bytes prefix) {
     this.prefix = prefix;
     this.end = KeyRange.prefix(prefix).end();
+  }
+
+  /**
+   * Encodes a prefix that the application has given as text.
+   *
+   * @throws IllegalArgumentException if the prefix ends with a letter or a digit, because the
+   *     namespace would then contain the keys of its neighbours
+   */
+  public static Bytes checkedPrefix(String prefix) {
+    if (!requireNonNull(prefix, "prefix").isEmpty()
+        && Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
+      throw new IllegalArgumentException(
+          "the prefix of a namespace must not end with a letter or a digit, because a namespace"
+              + " such as \"app1\" would also read and delete the keys of \"app10\". End the prefix"
+              + " with a separator such as \"/\". To keep using existing keys that have no"
+              + " separator, call namespace(Bytes.utf8(prefix))");
+    }
+    return Bytes.utf8(prefix);
   }
 
   /**
@@ -55,36 +75,6 @@ public final class Namespace {
       return KeyRange.key(start);
     }
     return new KeyRange(start, names.isOpenEnded() ? end : prefix.append(names.end()));
-  }
-
-  /**
-   * Returns whether a range of names may accidentally include keys of another namespace whose
-   * prefix starts with this namespace's prefix. For example, the range of all names in {@code
-   * tenant-7} includes the keys of {@code tenant-70}. This cannot happen if the prefix ends with a
-   * separator, or if all names in the range start with a separator. A separator is any character
-   * other than a letter or digit.
-   */
-  public boolean mayIncludeNeighbours(KeyRange names) {
-    return !isRoot()
-        && !names.isSingleKey()
-        && !endsWithSeparator(prefix)
-        && !allStartWithSeparator(names);
-  }
-
-  private static boolean endsWithSeparator(Bytes prefix) {
-    String text = prefix.utf8();
-    return isSeparator(text.codePointBefore(text.length()));
-  }
-
-  private static boolean allStartWithSeparator(KeyRange names) {
-    KeyRange sameStart = KeyRange.prefix(Bytes.of(names.start().at(0)));
-    return isSeparator(names.start().utf8().codePointAt(0))
-        && !names.isOpenEnded()
-        && (sameStart.contains(names.end()) || sameStart.end().equals(names.end()));
-  }
-
-  private static boolean isSeparator(int character) {
-    return !Character.isLetterOrDigit(character);
   }
 
   /** Whether {@code key} belongs to this namespace. */

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
@@ -11,7 +10,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
-import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -20,8 +18,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple.Tuple2;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NamespaceTest {
   @Property
@@ -159,36 +156,16 @@ class NamespaceTest {
         .hasMessage("the prefix of a namespace must not be empty");
   }
 
-  static List<Arguments> rangesOfNames() {
-    return List.of(
-        arguments("tenant-7", KeyRange.all(), true),
-        arguments("tenant", KeyRange.all(), true),
-        arguments("a/b", KeyRange.all(), true),
-        arguments("café", KeyRange.all(), true),
-        arguments("注文", KeyRange.all(), true),
-        arguments("tenant-7/", KeyRange.all(), false),
-        arguments("tenant-7:", KeyRange.all(), false),
-        arguments("tenant-7.", KeyRange.all(), false),
-        arguments("tenant-7_", KeyRange.all(), false),
-        arguments("tenant-7\0", KeyRange.all(), false),
-        arguments("注文／", KeyRange.all(), false),
-        arguments("C:\\", KeyRange.all(), false),
-        arguments("tenant-7", KeyRange.key("0"), false),
-        arguments("tenant-7", KeyRange.prefix("0"), true),
-        arguments("tenant-7", KeyRange.prefix("/"), false),
-        arguments("tenant-7", KeyRange.prefix("/orders/"), false),
-        arguments("tenant-7", KeyRange.interval("/a", "/b"), false),
-        arguments("tenant-7", KeyRange.interval("/", "1"), true),
-        arguments("tenant-7", KeyRange.from("/"), true));
+  @ParameterizedTest
+  @ValueSource(strings = {"tenant-7", "tenant", "a/b", "café", "注文", "\ud840\udc00"})
+  void rejectsATextPrefixThatEndsWithALetterOrADigit(String prefix) {
+    assertThatThrownBy(() -> Namespace.checkedPrefix(prefix))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @ParameterizedTest
-  @MethodSource("rangesOfNames")
-  void aRangeMayOverlapAnotherNamespaceUnlessThereIsASeparator(
-      String prefix, KeyRange names, boolean expected) {
-    Namespace namespace = Namespace.ROOT.nested(Bytes.utf8(prefix));
-
-    assertThat(namespace.mayIncludeNeighbours(names)).isEqualTo(expected);
-    assertThat(Namespace.ROOT.mayIncludeNeighbours(names)).isFalse();
+  @ValueSource(strings = {"t7/", "t7:", "t7.", "t7_", "t7\0", "注文／", "C:\\"})
+  void acceptsATextPrefixThatEndsWithASeparator(String prefix) {
+    assertThat(Namespace.checkedPrefix(prefix)).isEqualTo(Bytes.utf8(prefix));
   }
 }

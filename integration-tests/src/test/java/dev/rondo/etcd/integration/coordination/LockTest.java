@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -156,7 +157,7 @@ class LockTest {
       assertThat(code(() -> kv.put("guarded", "2"))).isEqualTo(Code.GUARD_FAILED);
       assertThat(code(former::kv)).isEqualTo(Code.GUARD_FAILED);
       assertThat(held.token()).isGreaterThan(former.token());
-      held.kv().namespace("guar").put("ded", "3");
+      held.kv().namespace(Bytes.utf8("guar")).put("ded", "3");
     }
 
     assertThat(etcd.kv().get("guarded").orElseThrow().value().utf8()).isEqualTo("3");
@@ -190,7 +191,7 @@ class LockTest {
   @Test
   void aRejectedGuardedWriteMarksTheLockAsLostImmediately() {
     HeldLock former = etcd.coordination().lock("lock/a").acquire(LONG);
-    var kv = former.kv().namespace("guar");
+    var kv = former.kv().namespace(Bytes.utf8("guar"));
 
     etcd.kv().delete(KeyRange.prefix("lock/a/"));
 

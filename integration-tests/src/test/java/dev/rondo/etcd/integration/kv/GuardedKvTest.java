@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -77,7 +78,7 @@ class GuardedKvTest {
             client -> client.txn(Txn.of(Op.put("a", "2"))),
             client -> client.txn(Txn.when(Compare.exists("a")).then(Op.put("a", "2"))),
             client -> client.txn(Txn.when(Compare.missing("a")).orElse(Op.put("a", "2"))),
-            client -> client.namespace("a").put("b", "2"));
+            client -> client.namespace(Bytes.utf8("a")).put("b", "2"));
 
     for (Consumer<KvClient> write : writes) {
       EtcdException refusal =

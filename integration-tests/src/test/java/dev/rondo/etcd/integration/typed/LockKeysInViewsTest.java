@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.typed;
 
-import dev.rondo.etcd.coordination.Leadership;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.kv.TypedKv;
 import dev.rondo.etcd.kv.typed.TypedCache;

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.typed;
 
-import dev.rondo.etcd.kv.cache.CacheState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -21,6 +20,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TypedKv;
+import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.typed.TypedCache;
 import dev.rondo.etcd.kv.typed.TypedChange;
 import dev.rondo.etcd.kv.typed.TypedEntry;

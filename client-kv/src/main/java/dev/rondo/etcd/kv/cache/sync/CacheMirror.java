@@ -1,10 +1,10 @@
 package dev.rondo.etcd.kv.cache.sync;
 
-import java.util.Optional;
-import java.time.Duration;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.kv.cache.CacheChange;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A second representation of a cache's contents, such as the decoded values of a typed cache. The

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.typed.decode;
 
-import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.kv.cache.KeyCache;

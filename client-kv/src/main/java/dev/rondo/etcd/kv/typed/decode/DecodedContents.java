@@ -1,19 +1,19 @@
 package dev.rondo.etcd.kv.typed.decode;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.time.Duration;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.typed.TypedEntry;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.slf4j.Logger;
