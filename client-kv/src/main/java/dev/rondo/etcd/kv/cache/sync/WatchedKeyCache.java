@@ -293,7 +293,7 @@ public final class WatchedKeyCache implements KeyCache {
             listener.accept(next);
           }
         };
-    Executor serial = new SerialExecutor(calls.executor(), "the listener for the state of a cache");
+    Executor serial = new SerialExecutor(calls.executor(), "the listener for the state of a watch");
     AtomicBoolean isClosed = new AtomicBoolean();
     Runnable recheck =
         () ->
