@@ -2,24 +2,27 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.ResultLostException;
-import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.coordination.counter.CounterState;
+import dev.rondo.etcd.coordination.counter.HighWaterMark;
+import dev.rondo.etcd.coordination.counter.ReservedIds;
+import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.PutOptions;
-import dev.rondo.etcd.kv.Txn;
-import dev.rondo.etcd.kv.TxnResult;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,28 +35,21 @@ import org.jspecify.annotations.Nullable;
  * Counter orders = coordination.counter("orders/last-id");
  * long id = orders.next(1_000);
  * }</pre>
+ *
+ * <p>A restore from a backup sets the counter back. An object that has seen a higher number then
+ * fails with {@code DATA_LOSS} instead of repeating an ID, until the counter has been raised. A new
+ * object cannot notice a restore, so keep one object for each counter.
  */
 public final class Counter {
   private static final String OPERATION = "counter";
 
-  /** A requested addition that has not completed yet. */
-  private record Addition(long change, ObservedCall observed, CompletableFuture<Long> sum) {}
-
-  /** The last known state of the counter's key. */
-  private record Known(Revision revision, Bytes value, long number) {
-    static final Known MISSING = new Known(Revision.NONE, Bytes.EMPTY, 0);
-
-    /**
-     * Starts a transaction that succeeds only if the key is still in this state. It compares the
-     * value as well as the revision, because etcd reuses revisions after a restore from a backup.
-     */
-    Txn whenUnchanged(Bytes key) {
-      Compare sameRevision = Compare.modRevision(key).isEqualTo(revision);
-      return equals(MISSING)
-          ? Txn.when(sameRevision)
-          : Txn.when(sameRevision, Compare.value(key).isEqualTo(value));
-    }
-  }
+  /**
+   * A requested addition that has not completed yet.
+   *
+   * @param isForIds whether the addition reserves IDs, which must never repeat
+   */
+  private record Addition(
+      long change, boolean isForIds, ObservedCall observed, CompletableFuture<Long> sum) {}
 
   private final Recipes recipes;
   private final Bytes key;
@@ -61,21 +57,22 @@ public final class Counter {
   // Confined to the task loop. Additions run one at a time, because they would conflict with each
   // other.
   private final Queue<Addition> additions = new ArrayDeque<>();
-  private Known known = Known.MISSING;
+  private final HighWaterMark mark = new HighWaterMark();
+  private @Nullable CounterState known; // the last known state; null if it has to be read
+  private boolean isFresh; // known was read for the running addition
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private long nextId; // next unused ID of the reserved block; guarded by lock
-  private long endId; // exclusive end of the reserved block; guarded by lock
+  private final ReservedIds reserved;
 
   Counter(Recipes recipes, String name) {
     Recipes.checkName(name);
     this.recipes = recipes;
     this.key = Bytes.utf8(name);
+    this.reserved = new ReservedIds(recipes.scheduler());
   }
 
   /** Reads the current value from etcd. Returns 0 if the counter's key does not exist. */
   public long get() {
-    return recipes.kv().with(this::asStep).get(key).map(Counter::number).orElse(0L);
+    return recipes.kv().with(this::asStep).get(key).map(kv -> kv.value(Codec.int64())).orElse(0L);
   }
 
   /**
@@ -83,13 +80,19 @@ public final class Counter {
    * retries requests can cause the addition to be applied twice, unless the call setting {@code
    * exactlyOnce} is enabled.
    *
-   * @throws EtcdException in the same cases as {@link KvClient#put(Bytes, Bytes)}
+   * @throws EtcdException in the same cases as {@link KvClient#put(Bytes, Bytes)}, and with {@code
+   *     DATA_LOSS} if a restore has set the counter back and the new value would repeat an earlier
+   *     one. That check ends once this object has seen a negative addition.
    * @throws ArithmeticException if the new value would overflow a {@code long}; the counter is then
    *     unchanged
    */
   public long add(long change) {
+    return add(change, /* isForIds= */ false);
+  }
+
+  private long add(long change, boolean isForIds) {
     ObservedCall observed = recipes.startObserved(OPERATION);
-    return observed.endAfter(() -> recipes.await(sum(change, observed), OPERATION));
+    return observed.endAfter(() -> recipes.await(sum(change, isForIds, observed), OPERATION));
   }
 
   /**
@@ -98,12 +101,13 @@ public final class Counter {
    */
   public CompletableFuture<Long> addAsync(long change) {
     ObservedCall observed = recipes.startObserved(OPERATION);
-    return new Delivery<>(observed, sum(change, observed), Function.identity(), sum -> {})
+    return new Delivery<>(
+            observed, sum(change, /* isForIds= */ false, observed), Function.identity(), sum -> {})
         .start(recipes.callbacks());
   }
 
-  private CompletableFuture<Long> sum(long change, ObservedCall observed) {
-    Addition addition = new Addition(change, observed, new CompletableFuture<>());
+  private CompletableFuture<Long> sum(long change, boolean isForIds, ObservedCall observed) {
+    Addition addition = new Addition(change, isForIds, observed, new CompletableFuture<>());
     recipes
         .tasks()
         .execute(
@@ -124,73 +128,132 @@ public final class Counter {
     if (addition == null) {
       return;
     }
-    long sum = known.number() + addition.change();
-    if ((sum < known.number()) != (addition.change() < 0)) {
+    AsyncKvClient kv = recipes.stepsOf(addition.observed()).with(this::asStep);
+    if (known == null && mark.isSet()) {
+      // Guessing that the key is missing would start the counter again if a restore has removed it.
+      var unused =
+          kv.get(key)
+              .whenComplete(
+                  (found, failure) -> {
+                    if (failure == null) {
+                      continueFrom(found.stream().toList());
+                    } else {
+                      finish(null, failure);
+                    }
+                  });
+      return;
+    }
+    CounterState current = known == null ? CounterState.MISSING : known;
+    long change = addition.change();
+    long sum = current.number() + change;
+    if ((sum < current.number()) != (change < 0)) {
       finish(
           null,
           new ArithmeticException(
               "the counter would overflow a long; add a smaller amount, or use a new counter"));
-      return;
+    } else if (mark.needsHistory(current, change, addition.isForIds())) {
+      readHistory(kv, current);
+    } else if (mark.allows(current, change, addition.isForIds())) {
+      write(kv, current, sum);
+    } else if (isFresh) {
+      finish(null, goneBack());
+    } else { // the counter may have been raised in the meantime
+      known = null;
+      makeNext();
     }
+  }
+
+  private void write(AsyncKvClient kv, CounterState current, long sum) {
     Bytes value = Codec.int64().encode(sum);
     // Keep the key's lease, if any. etcd rejects ignoreLease for a key that does not exist.
-    Op put =
-        known.equals(Known.MISSING)
-            ? Op.put(key, value)
-            : Op.put(key, value, PutOptions::ignoreLease);
+    Op put = current.isMissing() ? Op.put(key, value) : Op.put(key, value, PutOptions::ignoreLease);
     var unused =
-        recipes
-            .stepsOf(addition.observed())
-            .with(this::asStep)
-            .txn(known.whenUnchanged(key).then(put).orElse(Op.get(key)))
+        kv.txn(current.whenUnchanged(key).then(put).orElse(Op.get(key)))
             .whenComplete(
                 (result, failure) -> {
                   if (failure instanceof ResultLostException lost && !lost.succeeded()) {
                     makeNext(); // nothing was added, so it is safe to retry
                   } else if (failure != null) {
                     finish(null, failure);
+                  } else if (result.succeeded()) {
+                    known = current.after(sum, result.header().revision());
+                    mark.wrote(current, known);
+                    finish(sum, null);
                   } else {
-                    made(result, value, sum);
+                    continueFrom(result.get(0).kvs());
                   }
                 });
   }
 
-  private void asStep(CallSettings.Builder call) {
-    call.stepOf(OPERATION, recipes.kv().settings().timeout());
-  }
-
-  private void made(TxnResult result, Bytes value, long sum) {
-    if (result.succeeded()) {
-      known = new Known(result.header().revision(), value, sum);
-      finish(sum, null);
-      return;
-    }
+  private void continueFrom(List<KeyValue> found) {
     try {
-      known =
-          result.get(0).kvs().stream()
-              .map(kv -> new Known(kv.modRevision(), kv.value(), number(kv)))
-              .findAny()
-              .orElse(Known.MISSING);
+      known = CounterState.of(found);
+      isFresh = true;
+      mark.saw(known);
       makeNext();
     } catch (EtcdException e) { // the stored value is not a number
       finish(null, e);
     }
   }
 
+  /** Finds out why the counter is lower than it has been, and continues with the addition. */
+  private void readHistory(AsyncKvClient kv, CounterState current) {
+    var unused =
+        kv.get(KeyRange.key(key), get -> get.revision(mark.revision()))
+            .whenComplete(
+                (past, failure) -> {
+                  Code code = failure instanceof EtcdException e ? e.code() : null;
+                  if (failure == null) {
+                    mark.historyRead(past.kvs(), current);
+                  } else if (code == Code.FUTURE_REVISION) {
+                    mark.historyLost();
+                  } else if (code == Code.COMPACTED) {
+                    mark.historyCompacted(current);
+                  } else {
+                    finish(null, failure);
+                    return;
+                  }
+                  makeNext();
+                });
+  }
+
+  private EtcdException goneBack() {
+    return EtcdException.of(
+        Code.DATA_LOSS,
+        WriteOutcome.NOT_APPLIED,
+        OPERATION,
+        "the counter "
+            + key.utf8()
+            + " has gone back, probably because etcd was restored from a backup, and would repeat"
+            + " its IDs. Set its key to a number above all IDs that are in use. If the counter was"
+            + " lowered on purpose, get a new Counter object",
+        null);
+  }
+
+  private void asStep(CallSettings.Builder call) {
+    call.stepOf(OPERATION, recipes.kv().settings().timeout());
+  }
+
   private void finish(@Nullable Long sum, @Nullable Throwable failure) {
     CompletableFuture<Long> finished = additions.remove().sum();
+    isFresh = false;
     if (failure == null) {
       finished.complete(sum);
     } else {
-      known = Known.MISSING; // makes the next addition read the value again
+      known = null;
       finished.completeExceptionally(failure);
     }
     makeNext();
   }
 
-  /** Adds 1 and returns the new value. Each call updates the counter in etcd; see {@link #add}. */
+  /**
+   * Adds 1 and returns the new value. Each call updates the counter in etcd.
+   *
+   * @throws EtcdException in the same cases as {@link KvClient#put(Bytes, Bytes)}, and with {@code
+   *     DATA_LOSS} if the counter has gone back and a restore may be the cause
+   */
   public long next() {
-    return add(1);
+    return add(1, /* isForIds= */ true);
   }
 
   /**
@@ -199,26 +262,19 @@ public final class Counter {
    * therefore not ordered across processes, and IDs that are still reserved when the process ends
    * are never used.
    *
-   * <p>Processes that start from one memory image (CRaC, SnapStart or a cloned VM) all return the
-   * IDs that were still reserved when the image was taken.
+   * <p>If no ID has been requested for 3 s, the rest of the block is discarded, so that processes
+   * that start from one memory image (CRaC, SnapStart or a cloned VM) do not return the same IDs.
+   * The following blocks then start small, and double in size up to {@code block}.
    *
-   * @param block how many IDs to reserve when none are left; at least 1
+   * @param block how many IDs to reserve at most when none are left; at least 1
+   * @throws EtcdException in the same cases as {@link #next()}
    */
   public long next(int block) {
     if (block < 1) {
       throw new IllegalArgumentException(
           "block must be at least 1, but was " + block + "; it is the number of IDs to reserve");
     }
-    lock.lock();
-    try {
-      if (nextId == endId) {
-        endId = reserve(block) + 1;
-        nextId = endId - block;
-      }
-      return nextId++;
-    } finally {
-      lock.unlock();
-    }
+    return reserved.next(block, this::reserve);
   }
 
   /**
@@ -229,7 +285,7 @@ public final class Counter {
     Backoff backoff = new Backoff(recipes.scheduler());
     while (true) {
       try {
-        return add(block);
+        return add(block, /* isForIds= */ true);
       } catch (OutcomeUnknownException e) {
         if (!e.code().isTransient()) {
           throw e;
@@ -239,10 +295,6 @@ public final class Counter {
         recipes.await(pause, OPERATION);
       }
     }
-  }
-
-  private static long number(KeyValue kv) {
-    return kv.value(Codec.int64());
   }
 
   @Override

@@ -116,7 +116,8 @@ public final class Election {
    * @param value identifies the leader to other processes, for example by its address
    * @throws EtcdException with code {@code GUARD_FAILED} if the leadership was lost before the task
    *     returned, or {@code CANCELLED} if the thread is interrupted while it waits to become the
-   *     leader
+   *     leader. The outcome of {@code GUARD_FAILED} is {@link WriteOutcome#UNKNOWN} here, because
+   *     the task may have written before the loss.
    */
   public <E extends Exception> void lead(String value, LeaderTask<E> task) throws E {
     Objects.requireNonNull(task, "task");
@@ -124,7 +125,7 @@ public final class Election {
     if (loss != null) {
       throw EtcdException.of(
           Code.GUARD_FAILED,
-          WriteOutcome.NOT_APPLIED,
+          WriteOutcome.UNKNOWN,
           OPERATION,
           "the leadership was lost before the task ended: "
               + loss.reason()

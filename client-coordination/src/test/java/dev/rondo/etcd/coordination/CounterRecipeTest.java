@@ -2,6 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,45 @@ class CounterRecipeTest extends TwoProcesses {
             .toList();
 
     assertThat(numbers).doesNotHaveDuplicates();
+  }
+
+  /** To a process that starts from a memory image, the time in the image is a pause. */
+  @Test
+  void aPausedProcessDiscardsItsReservedIds() {
+    Counter counter = first.counter("a");
+    assertThat(counter.next(1_000)).isEqualTo(1);
+
+    process.pause();
+    cluster.advance(Duration.ofSeconds(4));
+    process.resume();
+
+    assertThat(counter.next(1_000)).isEqualTo(1_001);
+  }
+
+  @Test
+  void aProcessThatRarelyNeedsAnIdWastesFewAndReturnsToFullBlocksWhenBusy() {
+    Counter counter = first.counter("a");
+    for (int i = 0; i < 10; i++) {
+      counter.next(100);
+      cluster.advance(Duration.ofMinutes(1));
+    }
+    assertThat(counter.get()).isEqualTo(109);
+
+    for (int i = 0; i < 1 + 2 + 4 + 8 + 16 + 32 + 64; i++) {
+      counter.next(100);
+    }
+
+    assertThat(counter.next(100) + 99).isEqualTo(counter.get());
+  }
+
+  @Test
+  void aProcessThatKeepsUsingItsBlockKeepsIt() {
+    Counter counter = first.counter("a");
+
+    for (long id = 1; id <= 10; id++) {
+      assertThat(counter.next(1_000)).isEqualTo(id);
+      cluster.advance(Duration.ofSeconds(2));
+    }
   }
 
   @ParameterizedTest

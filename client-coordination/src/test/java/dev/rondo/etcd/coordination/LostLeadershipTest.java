@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.testing.CapturedLog;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,8 @@ class LostLeadershipTest extends TwoProcesses {
                           fault.run();
                           cluster.runUntil("the loss", () -> !leadership.isHeld());
                         }))
+        .as("the task may have written before the loss")
+        .isInstanceOf(OutcomeUnknownException.class)
         .hasMessageContaining(reason);
   }
 

@@ -30,6 +30,7 @@ final class Invocation {
           "--front-port",
           "--console-port",
           "--console-token",
+          "--auth-rules",
           "--config-file");
 
   private static final String VARIABLE_PREFIX = "ETCD_";

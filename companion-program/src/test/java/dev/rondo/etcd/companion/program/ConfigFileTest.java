@@ -100,6 +100,15 @@ class ConfigFileTest {
   }
 
   @Test
+  void theAuthRulesFlagAppliesBesideAFile() throws IOException {
+    var invocation = invocation("name: a".getBytes(UTF_8), "--auth-rules=3.6");
+
+    assertThatThrownBy(() -> invocation.parse().cluster())
+        .hasMessageContaining("--auth-rules must be 3.5 or 3.7");
+    assertThat(invocation.warnings()).isEmpty();
+  }
+
+  @Test
   void unknownKeysAreIgnoredWithAWarning() throws IOException {
     var text = "nmae: a\ncert-file: a.pem\nhelp: true\nclient-transport-security: {name: a}\n";
     var invocation = invocation(text.getBytes(UTF_8));

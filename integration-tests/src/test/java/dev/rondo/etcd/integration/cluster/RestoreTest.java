@@ -3,12 +3,15 @@ package dev.rondo.etcd.integration.cluster;
 import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.coordination.Counter;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -94,6 +97,34 @@ class RestoreTest {
     CacheSnapshot own = cache.awaitRevision(put.header().revision());
     assertThat(own.get("k4")).isPresent();
     assertThat(own.map().values()).containsExactlyElementsOf(stored());
+  }
+
+  @Test
+  void aRunningCounterRepeatsNoId() {
+    assertCounterRepeatsNoId();
+  }
+
+  @Test
+  void aRunningCounterRepeatsNoIdAfterARevisionBump() {
+    assumeTrue(backend.version().isAtLeast(3, 6), "needs --bump-revision");
+    assertCounterRepeatsNoId("--bump-revision=1000000", "--mark-compacted");
+  }
+
+  private void assertCounterRepeatsNoId(String... flags) {
+    Counter counter = client.coordination().counter("ids");
+    counter.next();
+    Path backup = backup();
+    counter.add(20);
+
+    cluster.restore(backup, flags);
+    write(1);
+    for (int i = 0; i < 3; i++) { // a new process hides the old revision and version of the key
+      client.coordination().counter("ids").next();
+    }
+
+    assertThatThrownBy(counter::next).hasMessageContaining("would repeat its IDs");
+    client.kv().put("ids", "100");
+    assertThat(counter.next()).isEqualTo(101);
   }
 
   @Test

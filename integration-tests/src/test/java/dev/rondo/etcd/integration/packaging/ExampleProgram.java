@@ -69,7 +69,7 @@ abstract class ExampleProgram {
    * @param step is called for each piece of work that an example does
    */
   ExampleProgram(List<String> endpoints, Etcd etcd, String namespace, Runnable step) {
-    this(endpoints, etcd, etcd.coordination().namespace(namespace), step, true);
+    this(endpoints, etcd, etcd.coordination().namespace(Bytes.utf8(namespace)), step, true);
   }
 
   private ExampleProgram(
