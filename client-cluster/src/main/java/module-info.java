@@ -9,5 +9,7 @@ module dev.rondo.etcd.cluster {
 
   exports dev.rondo.etcd.cluster;
   exports dev.rondo.etcd.cluster.auth;
+  exports dev.rondo.etcd.cluster.internal to
+      dev.rondo.etcd.jetcd;
   exports dev.rondo.etcd.cluster.maintenance;
 }

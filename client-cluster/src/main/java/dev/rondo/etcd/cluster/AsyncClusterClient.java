@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
+import dev.rondo.etcd.cluster.internal.MemberUpdates;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
@@ -23,9 +24,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * The asynchronous form of {@link ClusterClient}: lists and changes the members of an etcd cluster,
@@ -144,14 +143,23 @@ public class AsyncClusterClient {
   /** Promotes a learner to a voting member. See {@link ClusterClient#promote}. */
   public CompletableFuture<List<Member>> promote(MemberId member) {
     checked(requireNonNull(member, "member"));
-    return afterLookup(
-        Rpcs.Cluster.PROMOTE.operation(),
-        lookup ->
-            lookup.call(
-                Rpcs.Maintenance.STATUS,
-                StatusRequest.getDefaultInstance(),
-                status -> List.of(status.getVersion())),
-        (change, versions) -> new AsyncClusterClient(change).promote(member, versions));
+    String operation = Rpcs.Cluster.PROMOTE.operation();
+    return calls.observe(
+        operation,
+        steps -> {
+          SharedDeadline deadline = new SharedDeadline(steps, operation);
+          // The version only decides about a warning, so the lookup must not prevent the promotion.
+          Calls lookup = steps.within(steps.settings().timeout().dividedBy(4)).background();
+          return Operations.chain(
+              operation,
+              lookup.call(
+                  Rpcs.Maintenance.STATUS,
+                  StatusRequest.getDefaultInstance(),
+                  status -> List.of(status.getVersion())),
+              (versions, failure) ->
+                  new AsyncClusterClient(deadline.calls())
+                      .promote(member, versions == null ? List.of() : versions));
+        });
   }
 
   /**
@@ -180,43 +188,12 @@ public class AsyncClusterClient {
             .setID(checked(member))
             .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
             .build();
-    return afterLookup(
-        Rpcs.Cluster.UPDATE.operation(),
-        lookup -> new AsyncClusterClient(lookup).list(),
-        (change, before) ->
-            MemberChanges.call(
-                change,
-                Rpcs.Cluster.UPDATE,
-                request,
-                answer -> {
-                  List<Member> after = members(answer.getMembersList());
-                  LearnerBugs.warnIfHidden(member, before, after);
-                  return after;
-                }));
-  }
-
-  /**
-   * Runs {@code lookup}, and then passes its result to {@code change}, which makes the membership
-   * change. Both share the call's timeout.
-   *
-   * <p>The result of the lookup is needed only to decide whether to warn about an etcd bug, so the
-   * lookup must not prevent the change. It therefore gets only a quarter of the timeout, and if it
-   * fails, the change proceeds with an empty list.
-   */
-  private <T> CompletableFuture<List<Member>> afterLookup(
-      String operation,
-      Function<Calls, CompletableFuture<List<T>>> lookup,
-      BiFunction<Calls, List<T>, CompletableFuture<List<Member>>> change) {
-    return calls.observe(
-        operation,
-        steps -> {
-          SharedDeadline deadline = new SharedDeadline(steps, operation);
-          return Operations.chain(
-              operation,
-              lookup.apply(steps.within(steps.settings().timeout().dividedBy(4)).background()),
-              (found, failure) ->
-                  change.apply(deadline.calls(), found == null ? List.of() : found));
-        });
+    return MemberUpdates.call(
+        calls,
+        member.value(),
+        Rpcs.Cluster.UPDATE,
+        request,
+        answer -> members(answer.getMembersList()));
   }
 
   /** Removes a member permanently. See {@link ClusterClient#remove}. */

@@ -313,8 +313,8 @@ public class ClusterClient {
    * <p><b>During a {@code CORRUPT} alarm.</b> A new member copies its data from the leader. So if
    * the old member is the leader while any member has a {@code CORRUPT} alarm, the client first
    * moves the leadership to a voting member that has no alarm. If all other voting members have an
-   * alarm, the call fails with {@code CORRUPT} before it changes anything. If the old member is the
-   * only voting member, the client logs a warning and continues.
+   * alarm, the call fails with {@code CORRUPT} before it changes anything. So does a call that
+   * would replace the only voting member.
    *
    * @param old the ID of the member to remove
    * @param peerUrl the URL at which the other members will reach the new member, of the form {@code
@@ -345,10 +345,10 @@ public class ClusterClient {
    * <p>Fails with {@code MEMBER_NOT_FOUND} if the cluster has no member with this ID, and with
    * {@code PEER_URL_EXIST} if another member already has one of the URLs.
    *
-   * <p>Do not update a learner on etcd 3.4, on 3.5 before 3.5.31, or on 3.6 before 3.6.12. After
-   * the update, those versions list the learner as a voting member, although it does not vote and
-   * can no longer be promoted (etcd issue 21694). This method logs a warning if that happens. To
-   * change a learner's URLs on those versions, remove the learner and add it again.
+   * <p>Fails with {@code FAILED_PRECONDITION} for a learner on etcd 3.4, on 3.5 before 3.5.31, and
+   * on 3.6 before 3.6.12. After the update, those versions would list the learner as a voting
+   * member, although it does not vote (etcd issue 21694). Remove the learner and add it again
+   * instead.
    *
    * @param peerUrls the new URLs; at least one, each of the form {@code http(s)://host:port}
    * @throws IllegalArgumentException if there is no URL, or if a URL does not have that form

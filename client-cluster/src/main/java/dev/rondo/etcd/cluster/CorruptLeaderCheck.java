@@ -45,8 +45,7 @@ final class CorruptLeaderCheck implements AutoCloseable {
    * alarms for healthy members.
    *
    * @throws EtcdException if there may be an alarm and the leader is unknown, or if the leadership
-   *     has to move but each of the other voters has an alarm or does not respond. If there is no
-   *     other voter at all, this method only logs a warning.
+   *     has to move but no other voter responds and is free of alarms
    */
   void moveLeadershipIfNeeded(Member leaving, List<Member> members) {
     if (mayHaveAlarm()) {
@@ -108,12 +107,13 @@ final class CorruptLeaderCheck implements AutoCloseable {
     List<Member> otherVoters =
         members.stream().filter(member -> !member.isLearner() && !member.equals(leaving)).toList();
     if (otherVoters.isEmpty()) {
-      log.warn(
-          "the new member will copy the data of {} during a CORRUPT alarm, because the cluster has"
-              + " no other voter. The replacement continues; if that data is damaged, restore a"
-              + " backup",
-          leaving.name());
-      return;
+      throw MembershipErrors.of(
+          Code.CORRUPT,
+          MembershipChange.REPLACE,
+          "the new member would copy the data of "
+              + leaving.name()
+              + " during a CORRUPT alarm, and the cluster has no other voter. Restore a backup. If"
+              + " you know that the data is intact, disarm the alarm and repeat the call");
     }
     Member successor = successor(leaving, otherVoters, statuses);
     MaintenanceClient.over(connection.including(members)).moveLeader(successor.id());

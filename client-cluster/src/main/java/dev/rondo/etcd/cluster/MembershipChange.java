@@ -252,7 +252,7 @@ final class MembershipChange implements AutoCloseable {
         after ->
             find(after, learner.id())
                 .filter(MembershipChange::isVoter)
-                .map(voter -> new MembershipEvent.Promoted(learner)));
+                .map(MembershipEvent.Promoted::new));
   }
 
   /**

@@ -29,8 +29,7 @@ public interface MembershipEvent {
   /**
    * Reports that the learner has been promoted to a voting member.
    *
-   * @param member the member as it was listed before the promotion, so its {@link
-   *     Member#isLearner()} still returns true
+   * @param member the member as it is listed after the promotion
    */
   record Promoted(Member member) implements MembershipEvent {}
 

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.cluster.internal.MemberUpdates;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import java.time.Duration;
@@ -14,9 +15,9 @@ import java.util.Optional;
  * Verifies that a new member is really running and voting, once the member list shows it as a
  * voter. {@link MembershipChange} makes this check before it removes the old member.
  *
- * <p>The member's own status is not always enough. Because of {@linkplain LearnerBugs an etcd bug},
- * a learner whose peer URLs have been updated can appear as a voter both in the member list and in
- * its own status. Only Raft still knows that the member is a learner, and Raft never makes a
+ * <p>The member's own status is not always enough. Because of {@linkplain MemberUpdates an etcd
+ * bug}, a learner whose peer URLs have been updated can appear as a voter both in the member list
+ * and in its own status. Only Raft still knows that the member is a learner, and Raft never makes a
  * learner the leader. So if there is no other proof, this class transfers the leadership to the
  * member as a test.
  */
@@ -66,12 +67,12 @@ final class VoteCheck {
 
   /**
    * Verifies a member just before {@code replace} or {@code promoteWhenInSync} returns it as a
-   * voter. Throws if the member has never started. Beyond that, this check only looks for a
-   * {@linkplain LearnerBugs hidden learner}, on the etcd versions that have that bug.
+   * voter. Throws if the member has never started. Beyond that, this check only looks for a hidden
+   * learner, which is {@linkplain MemberUpdates a learner that is listed as a voter}, on the etcd
+   * versions that have that bug.
    *
-   * <p>If the member or the leader does not respond, a hidden learner cannot be ruled out. Unlike
-   * {@link #require}, this method then logs a warning instead of failing, because no removal
-   * depends on the result.
+   * <p>If the member or the leader does not respond, a hidden learner cannot be ruled out, so this
+   * method throws.
    */
   void checkResult(String operation, Member member, List<Member> members) {
     if (!member.isStarted()) {
@@ -84,11 +85,17 @@ final class VoteCheck {
     if (!mayBeHiddenLearner(member, statuses) || statuses.leader().equals(member.id())) {
       return;
     }
-    if (statuses.of(member).isPresent() && statuses.hasLeaderResponded()) {
-      require(operation, member, statuses);
-    } else {
-      LearnerBugs.warnOfUnconfirmedVote(member);
+    if (statuses.of(member).isEmpty() || !statuses.hasLeaderResponded()) {
+      throw MembershipErrors.of(
+          Code.LEARNER_NOT_READY,
+          operation,
+          "cannot confirm that "
+              + member.name()
+              + " votes, because that member or the leader does not respond, and this etcd version"
+              + " can list a learner as a voting member (etcd issue 21694). Check that this client"
+              + " can reach both, and repeat the call");
     }
+    require(operation, member, statuses);
   }
 
   /**
@@ -113,7 +120,7 @@ final class VoteCheck {
   }
 
   private boolean mayBeHiddenLearner(Member member, MemberStatuses statuses) {
-    return !history.isProvenVoter(member.id()) && LearnerBugs.mayHideLearner(statuses.versions());
+    return !history.isProvenVoter(member.id()) && MemberUpdates.mayHideLearner(statuses.versions());
   }
 
   private void transferLeadership(String operation, Member member, MemberStatuses statuses) {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
@@ -184,21 +185,30 @@ class ClusterClientTest {
   }
 
   @Test
-  void promotesAndUpdatesEvenIfTheLookupsForTheirWarningsFail() {
-    var denied = new IllegalStateException("no permission");
-    calls.on(
-        MaintenanceGrpc.getStatusMethod(), (at, request) -> CompletableFuture.failedFuture(denied));
-    calls.on(
-        ClusterGrpc.getMemberListMethod(), (at, request) -> CompletableFuture.failedFuture(denied));
+  void promotesEvenIfTheVersionIsUnknown() {
+    hideTheVersion();
     calls.reply(
         ClusterGrpc.getMemberPromoteMethod(),
         MemberPromoteResponse.newBuilder().addMembers(STARTED).build());
-    calls.reply(
-        ClusterGrpc.getMemberUpdateMethod(),
-        MemberUpdateResponse.newBuilder().addMembers(STARTED).build());
 
     assertThat(cluster.promote(ID)).hasSize(1);
-    assertThat(cluster.update(ID, PEER_URL)).hasSize(1);
+  }
+
+  @Test
+  void refusesToUpdateALearnerIfTheVersionIsUnknown() {
+    hideTheVersion();
+    calls.reply(
+        ClusterGrpc.getMemberListMethod(),
+        MemberListResponse.newBuilder().addMembers(STARTED).addMembers(ADDED).build());
+
+    assertThatThrownBy(() -> cluster.update(ID, PEER_URL))
+        .hasMessageContaining("Remove the learner");
+  }
+
+  private void hideTheVersion() {
+    var denied = new IllegalStateException("no permission");
+    calls.on(
+        MaintenanceGrpc.getStatusMethod(), (at, request) -> CompletableFuture.failedFuture(denied));
   }
 
   private void assertIsWrite() {

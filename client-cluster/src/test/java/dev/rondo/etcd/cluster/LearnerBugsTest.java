@@ -3,6 +3,7 @@ package dev.rondo.etcd.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.cluster.internal.MemberUpdates;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,7 +40,7 @@ class LearnerBugsTest {
 
     LearnerBugs.warnIfUpgradeLosesPromotion(MemberId.of(1), versions);
 
-    assertThat(LearnerBugs.mayHideLearner(versions)).isEqualTo(hidesLearners);
+    assertThat(MemberUpdates.mayHideLearner(versions)).isEqualTo(hidesLearners);
     assertThat(log.text().contains("etcd issue 19557")).isEqualTo(losesPromotions);
   }
 }

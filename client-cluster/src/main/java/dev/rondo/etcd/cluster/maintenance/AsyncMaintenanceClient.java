@@ -9,8 +9,8 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.cluster.internal.AlarmLists;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
@@ -116,29 +116,30 @@ public class AsyncMaintenanceClient {
     return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
-  /**
-   * Lists the cluster's active alarms. Do not poll this method on etcd 3.5.3 or 3.5.4; see {@link
-   * MaintenanceClient#alarms}.
-   */
+  /** Lists the cluster's active alarms. See {@link MaintenanceClient#alarms}. */
   public CompletableFuture<List<Alarm>> alarms() {
-    return alarms(
-        Rpcs.Maintenance.ALARM_LIST, AlarmRequest.newBuilder().setAction(AlarmAction.GET));
+    AlarmRequest request = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
+    return AlarmLists.list(
+        calls,
+        any -> any.call(Rpcs.Maintenance.ALARM_LIST, request, AsyncMaintenanceClient::alarmsOf),
+        AsyncMaintenanceClient::alarmsOf);
   }
 
   /** Disarms (clears) an alarm. See {@link MaintenanceClient#disarm}. */
   public CompletableFuture<List<Alarm>> disarm(Alarm alarm) {
     requireNonNull(alarm, "alarm");
-    return alarms(
+    return calls.call(
         Rpcs.Maintenance.ALARM_DISARM,
         AlarmRequest.newBuilder()
             .setAction(AlarmAction.DEACTIVATE)
             .setMemberID(alarm.member().value())
-            .setAlarmValue(alarm.type().number()));
+            .setAlarmValue(alarm.type().number())
+            .build(),
+        AsyncMaintenanceClient::alarmsOf);
   }
 
-  private CompletableFuture<List<Alarm>> alarms(
-      Rpc<AlarmRequest, AlarmResponse> rpc, AlarmRequest.Builder request) {
-    return calls.call(rpc, request.build(), answer -> convert(answer.getAlarmsList()));
+  private static List<Alarm> alarmsOf(AlarmResponse answer) {
+    return convert(answer.getAlarmsList());
   }
 
   static List<Alarm> convert(List<AlarmMember> alarms) {
@@ -258,12 +259,7 @@ public class AsyncMaintenanceClient {
     }
     return calls.observe(
         Rpcs.Maintenance.SNAPSHOT.operation(),
-        steps -> {
-          SnapshotDownload download =
-              new SnapshotDownload(pin.apply(steps), source, target, progress);
-          download.start();
-          return download;
-        });
+        steps -> new SnapshotCall(steps, pin.apply(steps), source, target, progress).start());
   }
 
   @Override

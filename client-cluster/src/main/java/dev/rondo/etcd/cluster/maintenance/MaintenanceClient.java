@@ -114,10 +114,7 @@ public class MaintenanceClient {
   /**
    * Asks etcd for the active alarms of all members.
    *
-   * <p><b>Do not poll this method on etcd 3.5.3 or 3.5.4.</b> Each call adds an entry to the Raft
-   * log, and those versions do not record in their database that they have applied the entry. If a
-   * member takes a Raft snapshot after such calls, and then crashes or loses power before the next
-   * write, it can fail to start again (etcd issue 14382). Poll {@link #knownAlarms} instead, which
+   * <p>This call needs a quorum. For metrics and health checks, use {@link #knownAlarms}, which
    * sends no request.
    */
   public List<Alarm> alarms() {
@@ -223,11 +220,15 @@ public class MaintenanceClient {
 
   /**
    * Saves a backup (snapshot) of the member at an endpoint to a file, which you can restore with
-   * {@code etcdutl} or {@code etcdctl}. This call works even if the cluster has no leader.
+   * {@code etcdutl} or {@code etcdctl}.
    *
-   * <p>The backup contains only the writes that this member has applied. If the member is lagging,
-   * the backup lacks writes that other members have already acknowledged. {@link Snapshot#revision}
-   * tells you the last revision that the backup contains.
+   * <p>If the cluster has a quorum, the backup contains all writes that were acknowledged before
+   * this call. If the member is partitioned from the cluster, or does not catch up within the call
+   * timeout, the call fails with {@link Code#UNAVAILABLE}.
+   *
+   * <p>If none of the client's endpoints confirms a quorum within 3 s, the client saves what the
+   * member has, and {@link Snapshot#mayBeOld} is true. Such a backup never replaces a backup with a
+   * higher revision; the call then fails with {@link Code#FAILED_PRECONDITION}.
    *
    * <p>The client downloads the backup to a temporary file in the same directory, whose name begins
    * with the name of {@code file} and ends with {@code .part}. When the download is complete, the

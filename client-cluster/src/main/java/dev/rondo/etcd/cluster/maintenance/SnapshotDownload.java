@@ -19,6 +19,8 @@ import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -44,7 +46,9 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   private final String source;
   private final Path target;
   private final SnapshotProgress progress;
+  private final @Nullable Revision required;
   private final PartFile part;
+  private volatile boolean wasTooOld;
   private volatile @Nullable RpcStream<SnapshotRequest> stream; // null until it is opened
   private final AtomicBoolean hasFailed = new AtomicBoolean();
   private volatile long awaited = NOTHING; // number of the awaited chunk, or NOTHING
@@ -62,8 +66,14 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
    *
    * @param source describes the endpoint or member to which {@code calls} is pinned, for error
    *     messages
+   * @param required the revision that the backup must contain; null if no quorum has confirmed one
    */
-  SnapshotDownload(Calls calls, String source, Path target, SnapshotProgress progress) {
+  SnapshotDownload(
+      Calls calls,
+      String source,
+      Path target,
+      SnapshotProgress progress,
+      @Nullable Revision required) {
     super(
         Rpcs.Maintenance.SNAPSHOT.operation(),
         WriteOutcome.NOT_APPLIED,
@@ -73,6 +83,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     this.source = source;
     this.target = target;
     this.progress = progress;
+    this.required = required;
     this.part = new PartFile(target);
   }
 
@@ -172,8 +183,9 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
       if (revision.equals(Revision.NONE)) {
         revision = part.read(SnapshotRevision::of);
       }
+      checkRevision();
       part.moveToTarget();
-      Snapshot snapshot = new Snapshot(target, size, checked, revision, version);
+      Snapshot snapshot = new Snapshot(target, size, checked, revision, version, required == null);
       end(snapshot, null);
     } catch (IOException e) {
       fail(unwritable(e));
@@ -191,6 +203,52 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     return size == 0
         && !isDone()
         && tokenRenewals.tryAnother(failure.code(), TokenRejection.MAX_TOKEN_RENEWALS);
+  }
+
+  /** Returns whether the download has failed because the backup lacks the required revision. */
+  boolean wasTooOld() {
+    return wasTooOld;
+  }
+
+  private void checkRevision() throws IOException {
+    if (revision.equals(Revision.NONE)) {
+      return; // the format of the file is unknown
+    }
+    if (required == null) {
+      requireNotOlderThanTarget();
+    } else if (revision.compareTo(required) < 0) {
+      wasTooOld = true;
+      throw failure(
+          Code.UNAVAILABLE,
+          "the backup ends at revision "
+              + revision
+              + ", but the cluster had reached revision "
+              + required
+              + ". A proxy may have chosen a lagging member; take the snapshot again, or connect"
+              + " to a healthy member directly",
+          null);
+    }
+  }
+
+  private void requireNotOlderThanTarget() throws IOException {
+    if (!Files.isRegularFile(target)) {
+      return;
+    }
+    try (FileChannel existing = FileChannel.open(target)) {
+      Revision kept = SnapshotRevision.of(existing);
+      if (revision.compareTo(kept) < 0) {
+        throw failure(
+            Code.FAILED_PRECONDITION,
+            "no quorum has confirmed the backup, and its revision "
+                + revision
+                + " is lower than the revision "
+                + kept
+                + " of the backup in "
+                + target
+                + ". Take the snapshot from another member, or save it to another file",
+            null);
+      }
+    }
   }
 
   private Bytes checkedDigest() {

@@ -18,9 +18,13 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.cluster.FakeClusterCalls;
 import dev.rondo.etcd.cluster.FakeStream;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
+import dev.rondo.etcd.wire.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -65,7 +69,9 @@ class SnapshotDownloadTest {
   private final MaintenanceClient maintenance = new MaintenanceClient(calls);
 
   @BeforeEach
-  void nameTheFile() {
+  void nameTheFileAndConfirmTheQuorum() {
+    calls.reply(MaintenanceGrpc.getStatusMethod(), StatusResponse.getDefaultInstance());
+    calls.reply(KVGrpc.getRangeMethod(), RangeResponse.getDefaultInstance());
     file = folder.resolve("backup.db");
   }
 

@@ -144,7 +144,7 @@ class ClusterTest {
             List.of(
                 codeOf(() -> cluster.addLearner(taken)),
                 codeOf(() -> cluster.addLearner(URI.create("http://127.0.0.1:2"))),
-                codeOf(() -> cluster.update(learner, taken)),
+                codeOf(() -> cluster.update(MemberId.of(etcd.member(1).id()), taken)),
                 codeOf(() -> cluster.update(UNKNOWN, NOBODY)),
                 codeOf(() -> cluster.promote(UNKNOWN)),
                 codeOf(() -> cluster.remove(UNKNOWN))))

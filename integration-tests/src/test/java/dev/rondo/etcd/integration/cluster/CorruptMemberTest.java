@@ -292,14 +292,18 @@ class CorruptMemberTest {
   }
 
   @Test
-  void replaceWarnsThatItCopiesTheOnlyMember() {
+  void replaceDoesNotCopyTheOnlyMemberUntilTheAlarmIsDisarmed() {
     try (EtcdCluster cluster = EtcdBackend.any().cluster().flag(Replacements.LAX).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       MemberId only = MemberId.of(cluster.leader().id());
       raiseAlarm(cluster, only);
 
+      assertThatThrownBy(() -> leaderWhenAMemberIsAdded(etcd, cluster, only))
+          .hasMessageContaining("disarm the alarm and repeat the call");
+      assertThat(etcd.cluster().list()).hasSize(1);
+
+      etcd.maintenance().alarms().forEach(etcd.maintenance()::disarm);
       assertThat(leaderWhenAMemberIsAdded(etcd, cluster, only)).isEqualTo(only);
-      assertThat(log.text()).contains("the new member will copy the data of");
     }
   }
 

@@ -9,12 +9,15 @@ import static dev.rondo.etcd.integration.cluster.Replacements.starting;
 import static dev.rondo.etcd.integration.cluster.Replacements.voters;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
@@ -23,6 +26,8 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.FullRun;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Cluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -54,16 +59,80 @@ class LearnerBugsOnEtcdTest {
     cluster.members().stream().filter(EtcdMember::isRunning).forEach(EtcdMember::awaitApplied);
   }
 
-  /** Adds a learner with a wrong peer URL, corrects the URL, and starts the learner's server. */
+  /**
+   * Adds a learner with a wrong peer URL, corrects the URL with etcdctl, and starts the learner's
+   * server.
+   */
   private static EtcdMember startUpdatedLearner(EtcdCluster cluster, ClusterClient client) {
     MemberId id = client.addLearner(URI.create(cluster.newPeerUrl())).member().id();
     awaitApplied(cluster);
-    List<Member> members = client.update(id, URI.create(cluster.newPeerUrl()));
+    String hex = Long.toHexString(id.value());
+    cluster
+        .leader()
+        .etcdctl("get", "key"); // etcd may drop a change that follows another one at once
+    cluster.leader().etcdctl("member", "update", hex, "--peer-urls=" + cluster.newPeerUrl());
     awaitApplied(cluster);
+    List<Member> members = client.list();
     Member updated = members.stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
     EtcdMember server = startServer(cluster, updated, members);
     server.awaitReady();
     return server;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4.23", "3.6.8"})
+  void aLearnerIsNotUpdatedOnAnAffectedVersion(String version) {
+    try (EtcdCluster cluster = start(version, 1);
+        Etcd etcd = connect(cluster)) {
+      Member learner = etcd.cluster().addLearner(URI.create(cluster.newPeerUrl())).member();
+      URI other = URI.create(cluster.newPeerUrl());
+
+      var refusal =
+          catchThrowableOfType(
+              EtcdException.class, () -> etcd.cluster().update(learner.id(), other));
+
+      assertThat(refusal).hasMessageContaining("Remove the learner, and add it again");
+      assertThat(refusal.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+      assertThat(etcd.cluster().list()).contains(learner);
+    }
+  }
+
+  @Test
+  void theBridgeDoesNotUpdateALearnerOnAnAffectedVersion() {
+    try (EtcdCluster cluster = start("3.6.8", 1);
+        Client client = Client.builder().endpoints(cluster.member(0).endpoint()).build()) {
+      Cluster members = client.getClusterClient();
+      long id =
+          members
+              .addMember(List.of(URI.create(cluster.newPeerUrl())), true)
+              .join()
+              .getMember()
+              .getId();
+
+      assertThatThrownBy(members.updateMember(id, List.of(URI.create(cluster.newPeerUrl())))::join)
+          .hasMessageContaining("Remove the learner, and add it again");
+
+      assertThat(members.listMember().join().getMembers()).anyMatch(member -> member.isLearner());
+    }
+  }
+
+  @Test
+  void aHiddenLearnerThatDoesNotRespondIsNotReturnedAsAVoter() {
+    try (EtcdCluster cluster = start("3.5.16", 1);
+        Etcd etcd = connect(cluster)) {
+      EtcdMember hidden = startUpdatedLearner(cluster, etcd.cluster());
+      MemberId id = id(hidden);
+      await().until(() -> etcd.cluster().list().stream().allMatch(Member::isStarted));
+      hidden.kill();
+
+      EtcdException reason =
+          awaitDelay(
+              cluster,
+              HIDDEN_LEARNER,
+              listener -> etcd.cluster().promoteWhenInSync(id, PATIENCE, listener));
+
+      assertThat(reason).hasMessageContaining("cannot confirm that " + hidden.name() + " votes");
+    }
   }
 
   @Test
@@ -95,7 +164,6 @@ class LearnerBugsOnEtcdTest {
       assertThat(reason.code()).isEqualTo(Code.LEARNER_NOT_READY);
       assertThat(reason).hasMessageContaining(hidden.name() + " is listed as a voting member");
       assertThat(hidden.status().getIsLearner()).as("the member itself does not know").isFalse();
-      assertThat(warnings(HIDDEN_LEARNER)).singleElement().asString().contains("after the update");
       followers.get(1).kill();
       assertThat(voters(cluster)).extracting(Member::id).contains(old);
     }
@@ -178,7 +246,10 @@ class LearnerBugsOnEtcdTest {
     try (EtcdCluster cluster = start("3.7", 1);
         Etcd etcd = connect(cluster)) {
       MemberId old = id(cluster.member(0));
-      URI peerUrl = URI.create(startUpdatedLearner(cluster, etcd.cluster()).peerUrl());
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+      MemberId id = etcd.cluster().addLearner(URI.create(cluster.newPeerUrl())).member().id();
+      etcd.cluster().update(id, peerUrl);
+      cluster.join("new", peerUrl.toString());
 
       Member joined = etcd.cluster().replace(old, peerUrl, PATIENCE, event -> {});
 

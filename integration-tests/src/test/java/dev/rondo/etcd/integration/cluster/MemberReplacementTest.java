@@ -84,6 +84,8 @@ class MemberReplacementTest {
 
       assertThat(steps()).containsExactly("MemberAdded", "Promoted", "Removed");
       assertThat(events).hasAtLeastOneElementOfType(CatchingUp.class);
+      assertThat(events)
+          .noneMatch(event -> event instanceof Promoted promoted && promoted.member().isLearner());
       assertThat(joined.peerUrls()).containsExactly(peerUrl);
       assertThat(voters(cluster)).hasSize(3).contains(joined).noneMatch(m -> m.id().equals(leader));
       assertThat(id(cluster.awaitLeader())).isEqualTo(joined.id());

@@ -5,7 +5,6 @@ import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
@@ -106,7 +105,7 @@ class RestoreTest {
 
   @Test
   void aRunningCounterRepeatsNoIdAfterARevisionBump() {
-    assumeTrue(backend.version().isAtLeast(3, 6), "needs --bump-revision");
+    assumeVersion(backend.version().isAtLeast(3, 6), "3.6 or newer");
     assertCounterRepeatsNoId("--bump-revision=1000000", "--mark-compacted");
   }
 

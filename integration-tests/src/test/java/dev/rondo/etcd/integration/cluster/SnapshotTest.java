@@ -1,6 +1,8 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,14 +12,30 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import dev.rondo.etcd.cluster.maintenance.Snapshot;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.support.Util;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +43,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -38,6 +57,7 @@ class SnapshotTest {
   @Parameter EtcdBackend backend;
 
   @TempDir Path folder;
+  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @Test
   void savesASnapshotThatEtcdCanReadAndReportsProgress() {
@@ -112,25 +132,117 @@ class SnapshotTest {
   }
 
   @Test
-  void aSnapshotOfALaggingMemberLacksUnappliedWrites() {
+  void aPartitionedMemberDoesNotReplaceAGoodBackup() throws IOException {
     assumeTrue(backend.isPartitionable(), "needs an etcd outside a container");
     try (EtcdCluster etcd = backend.cluster().members(3).partitionable().start();
         Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+      EtcdMember leader = etcd.leader();
       EtcdMember behind = etcd.followers().get(0);
       behind.isolate();
-      etcd.leader().etcdctl("put", "a", "b");
+      leader.etcdctl("put", "a", "b");
+      Path file = folder.resolve("backup.db");
+      Snapshot good = client.maintenance().snapshot(Endpoint.parse(leader.endpoint()), file);
+      byte[] contents = Files.readAllBytes(file);
+      Endpoint partitioned = Endpoint.parse(behind.endpoint());
+      await().until(() -> behind.status().getLeader() == 0);
 
-      Snapshot snapshot =
-          client
-              .maintenance()
-              .snapshot(Endpoint.parse(behind.endpoint()), folder.resolve("backup.db"));
+      assertThatThrownBy(() -> client.maintenance().snapshot(partitioned, file))
+          .hasMessageContaining("take the snapshot from another member");
+      try (Etcd onlyBehind = Etcd.builder().endpoints(behind.endpoint()).build()) {
+        assertThatThrownBy(() -> onlyBehind.maintenance().snapshot(partitioned, file))
+            .hasMessageContaining("save it to another file");
+      }
 
-      assertThat(snapshot.revision()).isEqualTo(Revision.of(1));
+      assertThat(file).hasBinaryContent(contents);
+      assertThat(folder).isDirectoryNotContaining("glob:**.part");
+      assertThat(good.mayBeOld()).isFalse();
     }
   }
 
   @Test
-  void aMemberWithoutALeaderCreatesASnapshot() {
+  void theBridgeTakesItsSnapshotsFromAMemberThatIsUpToDate() throws IOException {
+    assumeTrue(backend.isPartitionable(), "needs an etcd outside a container");
+    try (EtcdCluster etcd = backend.cluster().members(3).partitionable().start();
+        Client client = Client.builder().endpoints(Util.toURIs(etcd.endpoints())).build()) {
+      EtcdMember leader = etcd.leader();
+      client.getClusterClient().listMember().join();
+      etcd.followers().get(0).isolate();
+      leader.etcdctl("put", "a", "b");
+
+      for (int i = 0; i < 6; i++) {
+        assertThat(revisionByEtcd(backUp(client))).isEqualTo(Revision.of(2));
+      }
+    }
+  }
+
+  private Path backUp(Client client) throws IOException {
+    Path file = folder.resolve("bridge.db");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      client.getMaintenanceClient().snapshot(out).join();
+    }
+    return file;
+  }
+
+  @Test
+  void aBackupFromALaggingMemberBehindAProxyIsNotSaved() {
+    assumeTrue(backend.isPartitionable(), "needs an etcd outside a container");
+    try (EtcdCluster etcd = backend.cluster().members(3).partitionable().start()) {
+      EtcdMember leader = etcd.leader();
+      EtcdMember behind = etcd.followers().get(0);
+      behind.isolate();
+      leader.etcdctl("put", "a", "b");
+      ManagedChannel lagging =
+          ManagedChannelBuilder.forTarget(Endpoint.parse(behind.endpoint()).authority())
+              .usePlaintext()
+              .build();
+      // Routes like an L7 load balancer that happens to choose the lagging member for snapshots.
+      ClientInterceptor proxy =
+          new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+              boolean isSnapshot = method.getFullMethodName().endsWith("/Snapshot");
+              return (isSnapshot ? lagging : next).newCall(method, options);
+            }
+          };
+      try (Etcd client =
+          Etcd.builder()
+              .endpoints(leader.endpoint())
+              .grpc(GrpcTuning.builder().interceptor(proxy).build())
+              .build()) {
+        Endpoint endpoint = Endpoint.parse(leader.endpoint());
+
+        assertThatThrownBy(() -> client.maintenance().snapshot(endpoint, folder.resolve("a.db")))
+            .hasMessageContaining("A proxy may have chosen a lagging member");
+
+        assertThat(folder).isEmptyDirectory();
+      } finally {
+        lagging.shutdownNow();
+      }
+    }
+  }
+
+  @Test
+  void aLearnerCreatesASnapshotThatIsUpToDate() {
+    assumeVersion(backend.version().isAtLeast(3, 6), "3.6 or newer");
+    try (EtcdCluster etcd = backend.cluster().flag(Replacements.LAX).start();
+        Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+      MemberAdded added = client.cluster().addLearner(URI.create(etcd.newPeerUrl()));
+      EtcdMember learner = Replacements.startServer(etcd, added.member(), added.members());
+      learner.awaitReady();
+      client.connection().replaceEndpoints(etcd.endpoints());
+      Revision written = client.kv().put("a", "b").header().revision();
+
+      Snapshot snapshot =
+          client.maintenance().snapshotOfMember(added.member().id(), folder.resolve("backup.db"));
+
+      assertThat(snapshot.revision()).isEqualTo(written);
+      assertThat(snapshot.mayBeOld()).isFalse();
+    }
+  }
+
+  @Test
+  void aMemberWithoutALeaderCreatesASnapshotThatMayBeOld() throws IOException {
     try (EtcdCluster etcd = backend.cluster().members(3).start();
         Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
       client.kv().put("a", "b");
@@ -147,6 +259,11 @@ class SnapshotTest {
 
       assertThat(status.leader()).isEqualTo(MemberId.NONE);
       assertThat(snapshot.size()).isPositive();
+      assertThat(snapshot.mayBeOld()).isTrue();
+      try (Client bridge = Client.builder().endpoints(alone.endpoint()).build()) {
+        assertThat(revisionByEtcd(backUp(bridge))).isEqualTo(snapshot.revision());
+        assertThat(log.text()).contains("the snapshot may lack acknowledged writes");
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.jetcd.client;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.cluster.internal.MemberUpdates;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
@@ -65,10 +66,12 @@ final class BridgedCluster implements Cluster {
 
   @Override
   public CompletableFuture<MemberUpdateResponse> updateMember(long memberId, List<URI> peerUrls) {
-    return change(
-        Messages.rpc(Rpcs.Cluster.UPDATE, ClusterGrpc.getMemberUpdateMethod()),
-        MemberUpdateRequest.newBuilder().setID(memberId).addAllPeerURLs(texts(peerUrls)).build(),
-        MemberUpdateResponse::new);
+    var rpc = Messages.rpc(Rpcs.Cluster.UPDATE, ClusterGrpc.getMemberUpdateMethod());
+    var request =
+        MemberUpdateRequest.newBuilder().setID(memberId).addAllPeerURLs(texts(peerUrls)).build();
+    return calls.start(
+        () ->
+            MemberUpdates.call(calls.direct(), memberId, rpc, request, MemberUpdateResponse::new));
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.cluster.internal.AlarmLists;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
@@ -55,10 +56,15 @@ final class BridgedMaintenance implements Maintenance {
 
   @Override
   public CompletableFuture<AlarmResponse> listAlarms() {
-    return anyMember.call(
-        Messages.rpc(Rpcs.Maintenance.ALARM_LIST, MaintenanceGrpc.getAlarmMethod()),
-        AlarmRequest.getDefaultInstance(),
-        AlarmResponse::new);
+    var rpc = Messages.rpc(Rpcs.Maintenance.ALARM_LIST, MaintenanceGrpc.getAlarmMethod());
+    return anyMember.start(
+        () ->
+            AlarmLists.list(
+                anyMember.direct(),
+                calls -> calls.call(rpc, AlarmRequest.getDefaultInstance(), AlarmResponse::new),
+                alarms ->
+                    new AlarmResponse(
+                        Messages.as(io.etcd.jetcd.api.AlarmResponse.parser(), alarms))));
   }
 
   @Override

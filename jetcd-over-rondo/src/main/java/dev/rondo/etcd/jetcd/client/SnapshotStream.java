@@ -8,8 +8,11 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.cluster.internal.QuorumRead;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.StatusRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
@@ -17,13 +20,19 @@ import io.etcd.jetcd.maintenance.SnapshotResponse;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Downloads a snapshot, and requests each chunk only after the consumer has processed the previous
- * chunk. The instance methods run on a serial executor.
+ * chunk. The snapshot comes from a member that has just confirmed a quorum, or from any member if
+ * none can. The instance methods run on a serial executor.
  */
 final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotResponse> {
+  private static final Logger log = LoggerFactory.getLogger(SnapshotStream.class);
+
   /** Processes the chunks of a snapshot. It may block. */
   interface ChunkConsumer {
     void accept(SnapshotResponse chunk) throws IOException;
@@ -35,6 +44,7 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private final TokenRenewals tokens = new TokenRenewals();
   private @Nullable RpcStream<SnapshotRequest> stream;
+  private @Nullable ResponseHeader quorum; // null if no member has confirmed a quorum
   private long size;
 
   private SnapshotStream(JetcdCalls calls, ChunkConsumer consumer) {
@@ -49,13 +59,46 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
    */
   static CompletableFuture<Long> start(JetcdCalls calls, ChunkConsumer consumer) {
     SnapshotStream snapshot = new SnapshotStream(calls, consumer);
-    snapshot.tasks.execute(snapshot::open);
+    snapshot.tasks.execute(snapshot::awaitConnection);
     return snapshot.result;
+  }
+
+  /** Waits for a connection and a login, so that neither is mistaken for a lost quorum. */
+  private void awaitConnection() {
+    after(
+        calls
+            .withoutTimeout()
+            .direct()
+            .call(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance(), status -> status),
+        status -> after(QuorumRead.beforeSnapshot(calls.direct()), this::openAtResponder));
+  }
+
+  /** Passes the result of {@code call} to {@code next}, or null if the call has failed. */
+  private <T> void after(CompletableFuture<T> call, Consumer<@Nullable T> next) {
+    var unused = result.whenComplete((all, failure) -> call.cancel(false));
+    var unusedStep =
+        call.whenCompleteAsync(
+            (value, failure) -> {
+              try {
+                if (!result.isDone()) {
+                  next.accept(value);
+                }
+              } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            },
+            tasks);
+  }
+
+  private void openAtResponder(@Nullable ResponseHeader header) {
+    quorum = header;
+    open();
   }
 
   private void open() {
     var rpc = Messages.rpc(Rpcs.Maintenance.SNAPSHOT, MaintenanceGrpc.getSnapshotMethod());
-    RpcStream<SnapshotRequest> opened = calls.direct().open(rpc, tasks, this);
+    RpcStream<SnapshotRequest> opened =
+        QuorumRead.atResponder(calls.direct(), quorum).open(rpc, tasks, this);
     stream = opened;
     opened.send(SnapshotRequest.getDefaultInstance());
     opened.halfClose();
@@ -78,6 +121,11 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
   @Override
   public void onEnd(@Nullable EtcdException failure) {
     if (failure == null) {
+      if (quorum == null) { // jetcd's result has no room for this
+        log.warn(
+            "the snapshot may lack acknowledged writes, because no member has confirmed a quorum."
+                + " Keep your earlier backups");
+      }
       result.complete(size);
     } else if (size == 0 && tokens.tryAnother(failure.code(), calls.direct().maxTokenRenewals())) {
       open();

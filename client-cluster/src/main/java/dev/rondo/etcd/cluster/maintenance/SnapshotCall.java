@@ -1,0 +1,178 @@
+package dev.rondo.etcd.cluster.maintenance;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.cluster.internal.QuorumRead;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.StatusResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one call of {@link MaintenanceClient#snapshot}, and makes sure that an old backup is not
+ * taken for a current one:
+ *
+ * <ol>
+ *   <li>It asks the member for its status. That step also waits for the connection and the login,
+ *       so that neither is mistaken for a lost quorum.
+ *   <li>It asks any member for a quorum. Without a quorum, it downloads what the member has.
+ *   <li>With a quorum, it waits until the member is up to date, and then downloads the backup.
+ * </ol>
+ */
+final class SnapshotCall {
+  private static final String OPERATION = Rpcs.Maintenance.SNAPSHOT.operation();
+
+  /** The interval at which a learner is asked whether it has caught up. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private final Calls anyMember;
+  private final Calls member;
+  private final String source;
+  private final Path target;
+  private final SnapshotProgress progress;
+  private final OperationFuture<Snapshot> result;
+
+  /**
+   * Creates the call.
+   *
+   * @param pinned {@code calls}, pinned to the endpoint or member that {@code source} describes
+   */
+  SnapshotCall(Calls calls, Calls pinned, String source, Path target, SnapshotProgress progress) {
+    this.anyMember = calls.background();
+    this.member = pinned.background();
+    this.source = source;
+    this.target = target;
+    this.progress = progress;
+    this.result =
+        new OperationFuture<>(
+            OPERATION, WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
+  }
+
+  CompletableFuture<Snapshot> start() {
+    step(
+        status(member),
+        (status, failure) -> {
+          // A proxy may withhold the status. Other failures would also fail the download.
+          if (failure instanceof EtcdException known
+              && known.code().category() == Code.Category.RETRY_LATER) {
+            result.end(null, failure);
+          } else {
+            checkQuorum(status != null && status.getIsLearner());
+          }
+        });
+    return result;
+  }
+
+  private void checkQuorum(boolean isLearner) {
+    step(
+        QuorumRead.beforeSnapshot(anyMember),
+        (quorum, failure) -> {
+          if (quorum == null) {
+            download(null, /* mayRepeat= */ false);
+          } else if (isLearner) {
+            awaitLearner(quorum.getRevision(), new SharedDeadline(member, OPERATION));
+          } else {
+            awaitVoter(quorum.getRevision());
+          }
+        });
+  }
+
+  private void awaitVoter(long revision) {
+    step(
+        QuorumRead.send(member, OPERATION),
+        (own, failure) -> {
+          if (own == null) {
+            result.end(null, notUpToDate(failure));
+          } else {
+            // A corrupt member can be up to date with a lower revision than the others.
+            download(Wire.revision(Math.min(revision, own.getRevision())), /* mayRepeat= */ true);
+          }
+        });
+  }
+
+  /** Polls the status, because a learner serves no linearizable reads. */
+  private void awaitLearner(long revision, SharedDeadline deadline) {
+    step(
+        status(deadline.calls()),
+        (status, failure) -> {
+          if (status != null && status.getHeader().getRevision() >= revision) {
+            download(Wire.revision(revision), /* mayRepeat= */ true);
+          } else if (status == null || deadline.nanosLeft() <= POLL_INTERVAL.toNanos()) {
+            result.end(null, notUpToDate(failure));
+          } else {
+            CompletableFuture<Boolean> pause = new CompletableFuture<>();
+            member.scheduler().afterOrAtClose(POLL_INTERVAL, () -> pause.complete(true));
+            step(pause, (over, cancelled) -> awaitLearner(revision, deadline));
+          }
+        });
+  }
+
+  /**
+   * Downloads the backup. A proxy may pass the request to another member than the one that has been
+   * checked, so the download checks the revision again. That other member may lag for only a
+   * moment, so a backup that is too old is downloaded once more.
+   */
+  private void download(@Nullable Revision required, boolean mayRepeat) {
+    var download = new SnapshotDownload(member, source, target, progress, required);
+    step(
+        download,
+        (snapshot, failure) -> {
+          if (mayRepeat && download.wasTooOld()) {
+            download(required, /* mayRepeat= */ false);
+          } else {
+            result.end(snapshot, failure);
+          }
+        });
+    download.start();
+  }
+
+  private static CompletableFuture<StatusResponse> status(Calls calls) {
+    return calls.call(
+        Rpcs.Maintenance.STATUS.named(OPERATION),
+        StatusRequest.getDefaultInstance(),
+        Function.identity());
+  }
+
+  private <S> void step(
+      CompletableFuture<S> call, BiConsumer<@Nullable S, @Nullable Throwable> next) {
+    var unused =
+        result
+            .step(call)
+            .whenComplete(
+                (value, failure) -> {
+                  try {
+                    if (!result.isDone()) {
+                      next.accept(value, failure);
+                    }
+                  } catch (RuntimeException | Error e) {
+                    result.end(null, e);
+                  }
+                });
+  }
+
+  private Throwable notUpToDate(@Nullable Throwable failure) {
+    if (failure != null
+        && !(failure instanceof EtcdException known
+            && known.code().category() == Code.Category.RETRY_LATER)) {
+      return failure;
+    }
+    return EtcdException.of(
+        Code.UNAVAILABLE,
+        WriteOutcome.NOT_APPLIED,
+        new EtcdException.Call(OPERATION, source, 1),
+        "the member is partitioned from the cluster or lagging, so its backup would lack"
+            + " acknowledged writes. The cluster has a quorum; take the snapshot from another member",
+        failure);
+  }
+}
