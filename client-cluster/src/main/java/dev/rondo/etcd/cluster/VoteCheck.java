@@ -93,7 +93,7 @@ final class VoteCheck {
               + member.name()
               + " votes, because that member or the leader does not respond, and this etcd version"
               + " can list a learner as a voting member (etcd issue 21694). Check that this client"
-              + " can reach both, and repeat the call");
+              + " can reach both, and repeat the call. If you know that the member votes, no step is left");
     }
     require(operation, member, statuses);
   }

@@ -23,6 +23,7 @@ import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent;
 import dev.rondo.etcd.cluster.MembershipEvent.Promoted;
+import dev.rondo.etcd.cluster.internal.MemberUpdates;
 import dev.rondo.etcd.integration.cluster.Replacements.Change;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -285,7 +286,7 @@ class ResumedReplacementTest {
 
   @Test
   @FullRun.Scenarios
-  void returnsTheNewMemberOfAFinishedReplacementThatTheClientCannotReach() {
+  void returnsAnUnreachableNewMemberOnlyIfItCannotBeAHiddenLearner() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().flag(LAX).start();
         Etcd etcd = connect(cluster)) {
       MemberId old = id(cluster.followers().get(0));
@@ -297,7 +298,14 @@ class ResumedReplacementTest {
       try (Etcd next = connect(cluster)) {
         ClusterClient again = next.cluster();
 
-        assertThat(again.replace(old, peerUrl, PATIENCE, events::add)).isEqualTo(joined);
+        if (MemberUpdates.mayHideLearner(List.of(backend.version().toString()))) {
+          awaitDelay(
+              cluster,
+              "cannot confirm that " + joined.name() + " votes",
+              listener -> again.replace(old, peerUrl, PATIENCE, listener));
+        } else {
+          assertThat(again.replace(old, peerUrl, PATIENCE, events::add)).isEqualTo(joined);
+        }
       }
 
       cluster.member(3).proxy().accept();

@@ -248,7 +248,7 @@ public final class Application {
   private boolean isExplained(Code code) {
     return switch (code) {
       case COMPACTED -> run.faults.hasAny(FaultEffect.COMPACTED);
-      case FUTURE_REVISION -> run.history.wasRestoredSince(0);
+      case FUTURE_REVISION, DATA_LOSS -> run.history.wasRestoredSince(0);
       case CLUSTER_ID_MISMATCH -> run.hasNewClusterId();
       default -> code.category() == Code.Category.RETRY_LATER || EXPLAINED.contains(code);
     };
