@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.consensus.ratis;
 
 import dev.rondo.etcd.companion.consensus.StateSnapshot;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ public final class MemberMemory {
   private volatile RaftStorageMetadata vote = RaftStorageMetadata.getDefault();
   private volatile @Nullable RatisSnapshot snapshot;
   private volatile boolean hasRun;
+  private final AtomicLong committedIndex = new AtomicLong();
 
   /** Creates the memory of a new member. */
   public MemberMemory() {}
@@ -32,6 +34,14 @@ public final class MemberMemory {
 
   RaftStorageMetadata vote() {
     return vote;
+  }
+
+  /**
+   * Records a commit index, and returns the highest one so far. Ratis forgets the commit index in a
+   * restart, but etcd does not, and clients take a much lower index for a restore.
+   */
+  long committed(long index) {
+    return committedIndex.accumulateAndGet(index, Math::max);
   }
 
   boolean hasRun() {

@@ -288,7 +288,7 @@ public final class RatisConsensus implements Consensus {
 
   @Override
   public long committedIndex() {
-    return AppliedLog.ours(log.getLastCommittedIndex());
+    return memory.committed(AppliedLog.ours(log.getLastCommittedIndex()));
   }
 
   @Override
