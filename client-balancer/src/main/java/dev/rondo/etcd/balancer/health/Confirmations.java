@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  * synchronization context.
  */
 public final class Confirmations {
+  /**
+   * How late a heartbeat with an interval of 1 s can be: two ticks of jitter, and one of rounding.
+   */
+  private static final long MAX_HEARTBEAT_DELAY = 3 * Limits.TICK;
+
   private final TickClock clock;
   private final long createdAt;
   private final AtomicLong currentAt; // equals createdAt until the first confirmation
@@ -213,17 +218,18 @@ public final class Confirmations {
    *
    * <p>On old etcd versions, a leader that is waiting for its disk may keep confirming renewals
    * after it has been deposed. While a quorum probe is unanswered, the result is therefore capped
-   * at one election timeout after the start of that probe.
+   * at a little less than one election timeout after the start of that probe.
    *
    * <p>For example, suppose that a probe sent at time T is still unanswered. The previous heartbeat
-   * confirmed the quorum about 1 s before T, and the other members wait for an election timeout (1
-   * s) before they elect a new leader. The client therefore assumes that a new leader, if there is
-   * one, took office at T or later. A new leader restarts each lease's TTL and adds an election
-   * timeout, so the lease lasts at least until T + 1 s + TTL. This reasoning does not hold if the
-   * heartbeat interval is configured to be longer than the election timeout.
+   * confirmed the quorum at most 1.15 s before T, including jitter, and the other members wait for
+   * an election timeout (1 s) before they elect a new leader. The client therefore assumes that a
+   * new leader, if there is one, took office at T - 0.15 s or later. A new leader restarts each
+   * lease's TTL and adds an election timeout, so the lease lasts at least until T + 0.85 s + TTL.
+   * This reasoning does not hold if the heartbeat interval is configured to be longer than the
+   * election timeout.
    */
   long renewalCountsFrom(long sentAt) {
-    long limit = awaitedAt + Limits.ELECTION_TIMEOUT;
+    long limit = awaitedAt + Limits.ELECTION_TIMEOUT - MAX_HEARTBEAT_DELAY;
     boolean isInDoubt = mayRenewWhenDeposed && isAwaited() && !probe.wasRefused();
     return isInDoubt && sentAt - limit > 0 ? limit : sentAt;
   }
