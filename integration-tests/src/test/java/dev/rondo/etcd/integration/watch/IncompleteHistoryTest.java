@@ -33,6 +33,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,6 +173,33 @@ class IncompleteHistoryTest {
     released.complete(null);
 
     assertThatTheDeleteIsNotMissed(deleted);
+  }
+
+  /** etcd sends 1,000 revisions, and then waits for 100 ms before it sends the next ones. */
+  @Test
+  void aCompactionBetweenTwoBatchesOfPastEventsDoesNotHideTheDelete() {
+    Revision start = put("first");
+    Stream.generate(() -> direct.async().put("filler", ""))
+        .limit(999)
+        .toList()
+        .forEach(CompletableFuture::join);
+    Revision deleted = direct.delete("gone").header().revision();
+    put("later");
+    List<String> keys = new CopyOnWriteArrayList<>();
+
+    Watch watch =
+        kv.watch(
+            KeyRange.all(),
+            options -> options.startRevision(start).bufferEvents(2_000),
+            batch -> {
+              if (keys.isEmpty()) {
+                compactAt(deleted);
+              }
+              batch.forEachChange(change -> keys.add(change.key().utf8()));
+            });
+
+    await().until(() -> keys.contains("later") || watch.end().isPresent());
+    assertThat(keys.contains("later")).isEqualTo(keys.contains("gone"));
   }
 
   @Test

@@ -9,8 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * compactions reliably, or a {@link HistoryCheck} has shown that etcd still has the changes. One
  * check covers all watches that were created before the check began.
  *
+ * <p>A compaction can also overtake a watch while the member is still sending it past events. So
+ * the history check is repeated for each further batch of those events, and once more when no batch
+ * follows.
+ *
  * <p>Accessed only by tasks of the {@link WatchManager}.
  */
 final class CatchUpGate {
@@ -35,6 +42,16 @@ final class CatchUpGate {
    * etcd itself may take this long to start sending past events to a watch.
    */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * How long after a check the member may still be looking for a watch's next past events. etcd
+   * does that every 100 ms. The time is short because a compaction within it ends the watch, even
+   * if the watch had no events left to miss.
+   */
+  private static final Duration REPLAY_TIME = Duration.ofMillis(500);
+
+  /** etcd sends past events in batches of at most this many revisions. */
+  private static final int BATCH_REVISIONS = 1_000;
 
   /**
    * How many bytes can be held back without affecting the other watches on the stream. Each held
@@ -52,6 +69,8 @@ final class CatchUpGate {
   private final WatchStream stream;
   private final MemberFixes member;
   private final Set<WatchPlacement> unchecked = new LinkedHashSet<>();
+  private final Set<WatchPlacement> checkedBefore = new HashSet<>(); // a subset of unchecked
+  private final Map<WatchPlacement, Timer> replaying = new HashMap<>(); // until their next check
   private final List<WatchResponse> held = new ArrayList<>();
   private long heldBytes;
   private int excessMessages;
@@ -79,6 +98,9 @@ final class CatchUpGate {
    * @param created the watch that has the message's watch ID; null if there is none
    */
   boolean holdsBack(WatchResponse response, @Nullable Created created) {
+    if (created != null && !replaying.isEmpty() && response.getEventsCount() > 0) {
+      checkAgain(created.placement());
+    }
     if (unchecked.isEmpty() || response.getCreated() || response.getCompactRevision() != 0) {
       return false;
     }
@@ -112,6 +134,15 @@ final class CatchUpGate {
     return heldEnd != null;
   }
 
+  private void checkAgain(WatchPlacement placement) {
+    Timer due = replaying.remove(placement);
+    Timer.stop(due);
+    if (due != null && placement.stage() instanceof Created created) {
+      checkedBefore.add(placement);
+      add(created);
+    }
+  }
+
   private void checkSoon() {
     boolean isDue = intervalTimer == null || !held.isEmpty();
     if (isDue && !isChecking && !unchecked.isEmpty()) {
@@ -137,7 +168,8 @@ final class CatchUpGate {
         Collections.min(watches, Comparator.comparingLong(ResumableWatch::next));
     reads =
         new HistoryCheck(manager.calls(), oldest.range().firstKey()).compactionFrom(oldest.next());
-    manager.whenDone(reads, (compaction, failure) -> checked(placements, compaction, failure));
+    manager.whenDone(
+        reads, (compaction, failure) -> checked(placements, fixes, compaction, failure));
   }
 
   private void intervalEnded() {
@@ -146,11 +178,21 @@ final class CatchUpGate {
   }
 
   private void checked(
-      List<WatchPlacement> placements, @Nullable Long compaction, @Nullable Throwable failure) {
+      List<WatchPlacement> placements,
+      MemberFixes.WatchFixes fixes,
+      @Nullable Long compaction,
+      @Nullable Throwable failure) {
+    List<Runnable> afterRelease = new ArrayList<>();
     for (WatchPlacement placement : placements) {
       ResumableWatch watch = placement.watch();
       if (watch != null && compaction != null) {
-        watch.compactedAt(compaction);
+        boolean isRepeated = checkedBefore.contains(placement);
+        long next = watch.next();
+        // If the member cancels compacted watches reliably, it has either done so or caught up.
+        if (!isRepeated || !fixes.cancelsCompactedWatches() || compaction == next) {
+          watch.compactedAt(compaction);
+        }
+        afterRelease.add(() -> checkLaterIfReplaying(placement, next, isRepeated));
       } else if (watch != null) {
         stream.cancel(placement);
         watch.failed(
@@ -163,6 +205,24 @@ final class CatchUpGate {
       }
     }
     release(placements);
+    afterRelease.forEach(Runnable::run);
+  }
+
+  /**
+   * Schedules another check if the member may have more past events for a watch: it has not sent
+   * its first batch yet, or the latest batch may have been full.
+   *
+   * @param before the watch's next revision before it got the messages that were held back
+   */
+  private void checkLaterIfReplaying(WatchPlacement placement, long before, boolean isRepeated) {
+    ResumableWatch watch = placement.watch();
+    if (watch == null || !watch.freshness().isFromThePast(watch.next())) {
+      return;
+    }
+    long advance = watch.next() - before;
+    if (advance >= BATCH_REVISIONS || (advance == 0 && !isRepeated)) {
+      replaying.put(placement, manager.tasks().after(REPLAY_TIME, () -> checkAgain(placement)));
+    }
   }
 
   private static List<ResumableWatch> watches(List<WatchPlacement> placements) {
@@ -171,6 +231,7 @@ final class CatchUpGate {
 
   private void release(List<WatchPlacement> placements) {
     placements.forEach(unchecked::remove);
+    placements.forEach(checkedBefore::remove);
     isChecking = false;
     takeHeld().forEach(stream::receive);
     watches(placements).forEach(watch -> watch.freshness().setHeldBack(false));
@@ -192,6 +253,8 @@ final class CatchUpGate {
   /** Discards the held messages and cancels the check, because the stream has ended. */
   void stop() {
     unchecked.clear();
+    replaying.values().forEach(Timer::cancel);
+    replaying.clear();
     takeHeld();
     Timer.stop(intervalTimer);
     if (reads != null) {

@@ -64,6 +64,14 @@ final class MemberFixes {
     }
 
     /**
+     * Returns whether etcd cancels a compacted watch even if the queue of its stream is full. That
+     * fix came with the same releases as {@link #isProgressAnswered}.
+     */
+    boolean cancelsCompactedWatches() {
+      return isProgressAnswered;
+    }
+
+    /**
      * Returns the fixes to assume if a load balancer sent the version request to a different member
      * than the stream's.
      */

@@ -140,7 +140,27 @@ class CatchUpGateTest {
     }
     given.advance(ofSeconds(5));
 
-    assertThat(server.reads).hasSize(11);
+    assertThat(server.reads).as("for 1 s, and 0.5 s until the last repetition").hasSize(16);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3.5.12, 35, 100, true",
+    "3.5.12, 35, 600, false",
+    "3.5.16, 30, 100, true",
+    "3.5.16, 35, 100, false",
+    "3.5.18, 30, 100, false"
+  })
+  void aCompactionEndsAWatchOnlyIfItMayHaveOvertakenThePastEvents(
+      String version, long compaction, long afterMillis, boolean ends) {
+    server.version = version;
+    Watch watch = watchDeletesFrom(30);
+
+    given.advance(ofMillis(afterMillis));
+    given.store.compact(compaction);
+    given.advance(ofSeconds(5));
+
+    assertThat(watch.end().isPresent()).isEqualTo(ends);
   }
 
   @Test
