@@ -109,10 +109,12 @@ public enum Code {
   TOO_MANY_LEARNERS("etcdserver: too many learner members in cluster", Category.CONFLICT),
   /**
    * {@code etcdserver: cluster ID mismatch}. The client also reports this code itself if an
-   * endpoint belongs to a different cluster than the one that the client uses. For a cluster that
-   * was restored from a backup, see {@code ConnectionBuilder.allowNewCluster}.
+   * endpoint belongs to a different cluster than the one that the client uses, or if another
+   * cluster has answered a write, which it may then have applied. For a cluster that was restored
+   * from a backup, see {@code ConnectionBuilder.allowNewCluster}.
    */
-  CLUSTER_ID_MISMATCH("etcdserver: cluster ID mismatch", Category.NEEDS_OPERATOR),
+  CLUSTER_ID_MISMATCH(
+      "etcdserver: cluster ID mismatch", Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
   /**
    * {@code etcdserver: request is too large}: the request exceeds the server's {@code
    * --max-request-bytes}.
@@ -208,7 +210,10 @@ public enum Code {
    * remove a member safely.
    */
   UNHEALTHY("etcdserver: unhealthy cluster", Category.RETRY_LATER),
-  /** {@code etcdserver: corrupt cluster}. */
+  /**
+   * {@code etcdserver: corrupt cluster}. The client also reports this code itself if a read or a
+   * cache may return damaged data, and no other member can confirm that data.
+   */
   CORRUPT("etcdserver: corrupt cluster", Category.NEEDS_OPERATOR),
   /** {@code etcdserver: rpc not supported for learner}. */
   NOT_SUPPORTED_FOR_LEARNER("etcdserver: rpc not supported for learner", Category.RETRY_LATER),
@@ -275,7 +280,10 @@ public enum Code {
   INTERNAL(Category.RETRY_LATER, WriteOutcome.UNKNOWN),
   /** No endpoint could be reached, or the connection was lost. */
   UNAVAILABLE(Category.RETRY_LATER, WriteOutcome.UNKNOWN),
-  /** Data was lost. */
+  /**
+   * Data was lost. The client reports this code if a write was answered by a member whose data
+   * differs from the other members' data.
+   */
   DATA_LOSS(Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
   /** The caller is not authenticated, or its credentials cannot be read. */
   UNAUTHENTICATED(Category.ACCESS_DENIED, WriteOutcome.NOT_APPLIED),

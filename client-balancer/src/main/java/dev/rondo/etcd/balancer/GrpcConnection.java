@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.call.CallContext;
 import dev.rondo.etcd.balancer.call.CallbackExecutors;
+import dev.rondo.etcd.balancer.call.DivergenceCheck;
 import dev.rondo.etcd.balancer.call.FailsafeRetry;
 import dev.rondo.etcd.balancer.call.GrpcCalls;
 import dev.rondo.etcd.balancer.call.InFlightCalls;
@@ -162,6 +163,10 @@ final class GrpcConnection
             executors,
             events::dispatch,
             observers);
+    store.onOlderProbe(
+        (begun, header) -> {
+          var unused = new DivergenceCheck(context, begun, header).start();
+        });
     UserCredentials user = settings.user();
     Calls forLogin = GrpcCalls.of(context, settings.calls(), /* tokens= */ null).followUp();
     this.tokens = user == null ? null : user.source().apply(forLogin, channel::tokenChanged);

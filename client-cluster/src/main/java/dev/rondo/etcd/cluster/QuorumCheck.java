@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumCheck {
   static final String OPERATION = "check quorum";
 
-  private static final Rpc<RangeRequest, RangeResponse> READ = Rpcs.Kv.GET.named(OPERATION);
+  private static final Rpc<RangeRequest, RangeResponse> READ = Rpcs.Kv.QUORUM_GET.named(OPERATION);
 
   private static final QuorumStatus CONFIRMED = new QuorumStatus(Optional.empty());
 

@@ -104,6 +104,11 @@ final class AttemptFailure extends RuntimeException {
         : failure;
   }
 
+  /** Returns the failure of an attempt whose response the client does not accept. */
+  static AttemptFailure ofResponse(Code code, String detail, CallAttempt attempt) {
+    return new AttemptFailure(code, attempt.member(), Stage.SERVER, detail, null);
+  }
+
   /**
    * Returns the failure for an attempt that was not made because the wait for a token failed.
    *

@@ -17,6 +17,7 @@ import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
@@ -428,14 +429,35 @@ final class AttemptSender<Q, R> {
             Status.INTERNAL.withDescription("the server ended the call without a response");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
-        attempt.respondedBy(rpc.header().apply(response));
-        MemberKey member = attempt.member();
-        Token token = attempt.token();
-        if (token != null && member != null) {
-          token.acceptedBy(member);
-        }
-        callback.ended(response, null);
+        received(response);
       }
+    }
+
+    private void received(R message) {
+      ResponseHeader header = rpc.header().apply(message);
+      if (!calls.context().isOwnCluster(attempt, header)) {
+        reject(
+            Code.CLUSTER_ID_MISMATCH,
+            "a member of another cluster ("
+                + Long.toHexString(header.getClusterId())
+                + ") has answered. Check the backends of the proxy or load balancer");
+        return;
+      }
+      MemberKey member = attempt.member();
+      Token token = attempt.token();
+      if (token != null && member != null) {
+        token.acceptedBy(member);
+      }
+      if (ResponseCheck.isNeeded(calls, rpc, startPosition, header)) {
+        new ResponseCheck<>(calls, rpc, request, startPosition, deadline)
+            .start(message, checked -> callback.ended(checked, null), this::reject);
+      } else {
+        callback.ended(message, null);
+      }
+    }
+
+    private void reject(Code code, String detail) {
+      callback.ended(null, AttemptFailure.ofResponse(code, detail, attempt));
     }
   }
 }

@@ -5,8 +5,10 @@ import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -48,7 +50,18 @@ public record CallContext(
    */
   void succeeded(Rpc<?, ?> rpc, RestoreDetector.StorePosition begun, ResponseHeader header) {
     channel.observeTerm(header.getRaftTerm());
-    history.observe(begun, header, rpc.has(Rpc.Trait.CONFIRMED_REVISION));
+    // Whether an older revision means a restore is for DivergenceCheck to decide.
+    boolean isConfirmed = rpc.has(Rpc.Trait.CONFIRMED_REVISION) && !history.isOlder(begun, header);
+    history.observe(begun, header, isConfirmed);
     budget.succeeded();
+  }
+
+  /** Records who has answered an attempt, and returns false if that was another cluster. */
+  boolean isOwnCluster(CallAttempt attempt, ResponseHeader header) {
+    return attempt.respondedBy(header) && !channel.cluster().isOtherThan(header.getClusterId());
+  }
+
+  DamageReports damage() {
+    return channel.cluster().damage();
   }
 }

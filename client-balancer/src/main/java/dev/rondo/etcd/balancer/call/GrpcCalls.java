@@ -19,6 +19,7 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -305,6 +306,11 @@ public record GrpcCalls(
   @Override
   public RestoreDetector history() {
     return context.history();
+  }
+
+  @Override
+  public DamageReports damage() {
+    return context.damage();
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MonitoredStream;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
@@ -64,6 +65,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private volatile @Nullable Q progressRequest;
   private volatile long progressFrom;
   private volatile boolean isStale;
+  private boolean isForeign; // another cluster has answered; confined to the executor
 
   /**
    * The operations that wait for the gRPC call to start; null once all of them have run. Guarded by
@@ -280,7 +282,10 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   @Override
   public OptionalLong currentAt(long next) {
-    return freshness.currentAt(next);
+    // etcd's gRPC proxy serves each watch from a stream of its own, which no heartbeat tests. Only
+    // the watch's own revision shows how current it is.
+    ReadableKey key = readableKey;
+    return key != null && key.isProxied() ? freshness.timeBefore(next) : freshness.currentAt(next);
   }
 
   @Override
@@ -390,16 +395,21 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   @Override
   public void onMessage(R message) {
     ResponseHeader header = rpc.header().apply(message);
+    isForeign = isForeign || !calls.context().isOwnCluster(attempt, header);
+    if (isForeign) {
+      attempt.evict(EndpointConnection.OTHER_CLUSTER);
+      return;
+    }
     calls.context().channel().observeTerm(header.getRaftTerm());
     calls.history().observe(startPosition, header, false);
-    attempt.respondedBy(header);
     progress.received(header.getRevision());
     listener.onMessage(message);
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    end(status.isOk() ? null : AttemptFailure.of(status, attempt));
+    Status ended = isForeign ? EndpointConnection.OTHER_CLUSTER : status;
+    end(ended.isOk() ? null : AttemptFailure.of(ended, attempt));
   }
 
   private void end(@Nullable AttemptFailure failure) {

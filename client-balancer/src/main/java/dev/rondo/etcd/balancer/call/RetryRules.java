@@ -26,6 +26,10 @@ final class RetryRules {
     if (failure.code() == Code.NOT_ETCD) {
       return rpc.kind() == Rpc.Idempotency.READ; // an unknown server may have applied a write
     }
+    if (failure.code() == Code.CLUSTER_ID_MISMATCH && !failure.isUnprocessed()) {
+      // The application must learn that another cluster may have applied its change.
+      return rpc.kind() == Rpc.Idempotency.READ || rpc.kind() == Rpc.Idempotency.LOGIN;
+    }
     if (rpc.kind() == Rpc.Idempotency.LOGIN && Login.isTimeout(failure.code())) {
       return false; // Login retries by itself, with a longer backoff
     }

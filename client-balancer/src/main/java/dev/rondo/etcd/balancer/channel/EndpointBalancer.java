@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.cluster.LeaderMonitor;
 import dev.rondo.etcd.balancer.cluster.LeaderTracker;
+import dev.rondo.etcd.balancer.cluster.NewClusterRules.Requirement;
 import dev.rondo.etcd.balancer.connector.BalancerContext;
 import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.connector.ConnectGracePeriod;
@@ -127,8 +128,7 @@ final class EndpointBalancer extends LoadBalancer {
             channel.listener()::onMembers);
     gracePeriod = new ConnectGracePeriod(timers, this::publish);
     ClusterAdmission admission =
-        new ClusterAdmission(
-            cluster, timers, channel.allowsNewCluster(), dropIn != null, leaders::clusterChanged);
+        new ClusterAdmission(cluster, timers, newClusterRequirement(), leaders::clusterChanged);
     context =
         new BalancerContext(
             helper,
@@ -144,6 +144,19 @@ final class EndpointBalancer extends LoadBalancer {
             this::members,
             this::changed,
             this::pickAgain);
+  }
+
+  private Requirement newClusterRequirement() {
+    if (channel.allowsNewCluster()) {
+      return Requirement.MAJORITY;
+    }
+    return channel.settings().dropIn() == null ? Requirement.ALL_AND_TWO_MEMBERS : Requirement.ALL;
+  }
+
+  /** Applies a change of the {@code DamageReports} to the members' verdicts. */
+  void damageChanged() {
+    alarms.update();
+    verdictChanged();
   }
 
   PickerPublisher publisher() {

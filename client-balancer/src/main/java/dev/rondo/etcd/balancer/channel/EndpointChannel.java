@@ -57,12 +57,16 @@ public final class EndpointChannel {
   /** Starts connecting to all endpoints. */
   public void start() {
     cluster.store().onReplaced(this::storeReplaced);
+    cluster.damage().onSuspected(() -> keeper.current().run(EndpointBalancer::damageChanged));
     keeper.start();
   }
 
   private void storeReplaced() {
     long term = cluster.store().latest().newTerm();
     keeper.current().run(balancer -> balancer.leaders().storeReplaced(term));
+    if (cluster.damage().forgetDiverged(member -> true)) {
+      keeper.current().run(EndpointBalancer::damageChanged);
+    }
   }
 
   /**
@@ -159,7 +163,8 @@ public final class EndpointChannel {
 
   /**
    * Returns whether a member outside {@code avoided} is connected and usable. A member with the
-   * verdict {@code BEHIND}, {@code ISOLATED} or {@code SILENT} does not count as usable.
+   * verdict {@code BEHIND}, {@code ISOLATED}, {@code CORRUPT} or {@code SILENT} does not count as
+   * usable.
    */
   public boolean hasUsableMemberOtherThan(Set<MemberKey> avoided) {
     return keeper.current().read(balancer -> balancer.hasUsableMemberOtherThan(avoided), false);

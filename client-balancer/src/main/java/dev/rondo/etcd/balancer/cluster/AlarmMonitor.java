@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.MemberHealth.Damage;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.ReadPath;
@@ -110,6 +111,7 @@ public final class AlarmMonitor {
     if (!reports.isEmpty()) { // without any report, as in an outage, keep the known alarms
       setAlarms(reports.stream().flatMap(List::stream).distinct().sorted(STABLE_ORDER).toList());
     }
+    forgetDisconnectedSuspects();
     members.get().forEach(this::markIfCorrupt);
     if (nextPoll == null) {
       pollLater();
@@ -129,15 +131,28 @@ public final class AlarmMonitor {
 
   private void markIfCorrupt(ConnectedMember member) {
     long id = member.key().memberId();
-    boolean isCorrupt =
-        id != 0
-            && cluster.alarms().stream()
-                .anyMatch(
-                    alarm -> alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == id);
-    if (isCorrupt != member.connection().health().isCorrupt()) {
-      member.connection().health().setCorrupt(isCorrupt);
+    Damage damage = Damage.NONE;
+    if (cluster.damage().isSuspect(id)) {
+      damage = cluster.damage().hasAlarmFor(id) ? Damage.ALARM : Damage.DIVERGED;
+    }
+    if (member.connection().health().setDamage(damage)) {
       onCorruptionChanged.run();
     }
+  }
+
+  /**
+   * Forgets that a member has diverged once the client has lost its connection to that member,
+   * which may be getting repaired. Behind an L7 load balancer, any member counts as connected.
+   */
+  private void forgetDisconnectedSuspects() {
+    cluster
+        .damage()
+        .forgetDiverged(
+            id ->
+                members
+                    .get()
+                    .map(ConnectedMember::key)
+                    .noneMatch(key -> key.memberId() == id || key.memberId() == 0));
   }
 
   private void pollLater() {
@@ -149,9 +164,8 @@ public final class AlarmMonitor {
    * status the client may read. Otherwise it asks one member, and only if the application has made
    * calls since the last report or no member has reported recently.
    *
-   * <p>An idle client can skip polls because corruption cannot harm it: it reads no data, and its
-   * watches get no events, since etcd rejects all writes during the alarm. Besides, the occasional
-   * probes on idle connections usually deliver the alarms anyway.
+   * <p>An idle client can skip polls because it reads no new data: its watches get no events, since
+   * etcd rejects all writes during the alarm. Its caches learn of the alarm within about a minute.
    */
   private void poll() {
     pollLater();
@@ -226,16 +240,11 @@ public final class AlarmMonitor {
       advice =
           "The store is full, and etcd rejects writes that need space."
               + " Compact the history, defragment each member, and then disarm the alarm";
-    } else if (alarm.getMemberID() == 0) {
-      advice =
-          "The members have different data, so reads may return damaged values, and etcd rejects"
-              + " all writes. Compare the members' hashes, replace the damaged members, and then"
-              + " disarm the alarm";
     } else {
       advice =
-          "etcd rejects all writes. Reads and watches avoid that member if the client has its own"
-              + " connection to another one; otherwise they may return damaged values."
-              + " Compare the members' hashes, replace the damaged one, and then disarm the alarm";
+          "etcd rejects all writes, and reads fail unless an intact member or two members confirm"
+              + " their data. Compare the members' hashes, replace the damaged member, and then"
+              + " disarm the alarm";
     }
     log.warn("etcd has raised {}. {}", describe(alarm), advice);
   }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,12 @@ public final class ClusterAdmission {
    * collection, uses up only one tick and not the whole wait.
    */
   private static final int VOTE_TICKS = 10;
+
+  /**
+   * How many connection attempts in a row must reach the new cluster before the client switches, if
+   * the endpoint is an L7 load balancer that may have backends in both clusters.
+   */
+  private static final int ATTEMPTS_AT_SHARED_ENDPOINT = 10;
 
   /** The object that keeps one endpoint connected, reduced to the methods that this class needs. */
   public interface Connector {
@@ -102,10 +109,13 @@ public final class ClusterAdmission {
 
   private final KnownCluster cluster;
   private final ContextTimers timers;
-  private final boolean allowsNewCluster;
-  private final boolean acceptsAnyCluster;
+  private final NewClusterRules.Requirement requirement;
   private final Consumer<ClusterChanged> onChange;
   private final List<Applicant> applicants = new ArrayList<>();
+
+  // The endpoints that have led to two clusters on one connection, each with the number of
+  // consecutive connection attempts that have reached another cluster than the client's.
+  private final Map<Endpoint, Integer> sharedEndpoints = new HashMap<>();
   private Map<Endpoint, ? extends Connector> connectors = Map.of();
   private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is in progress
   private @Nullable Timer tick;
@@ -114,25 +124,18 @@ public final class ClusterAdmission {
   /**
    * Creates an instance that has no endpoints until {@link #endpointsChanged} is called.
    *
-   * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}: whether the
-   *     client may switch to a new cluster ID when only a majority of the members report it. By
-   *     default, the {@link NewClusterRules} require unanimity, and at least two members.
-   * @param acceptsAnyCluster whether to skip the {@link NewClusterRules}, and accept any new
-   *     cluster ID as soon as no endpoint is connected to the old cluster. The jetcd bridge, which
-   *     implements jetcd's API on top of Rondo, uses this mode.
+   * @param requirement which endpoints must report a new cluster ID before the client switches
    * @param onChange is called when the client switches to another cluster, before the first member
    *     of that cluster is admitted
    */
   public ClusterAdmission(
       KnownCluster cluster,
       ContextTimers timers,
-      boolean allowsNewCluster,
-      boolean acceptsAnyCluster,
+      NewClusterRules.Requirement requirement,
       Consumer<ClusterChanged> onChange) {
     this.cluster = cluster;
     this.timers = timers;
-    this.allowsNewCluster = allowsNewCluster;
-    this.acceptsAnyCluster = acceptsAnyCluster;
+    this.requirement = requirement;
     this.onChange = onChange;
   }
 
@@ -141,6 +144,7 @@ public final class ClusterAdmission {
     connectors = changed;
     cluster.endpointsChanged(changed.keySet());
     applicants.removeIf(applicant -> !changed.containsKey(applicant.endpoint()));
+    sharedEndpoints.keySet().retainAll(changed.keySet());
     vote = vote.among(changed.keySet());
     Timer.stop(tick);
     if (!vote.isEmpty()) {
@@ -213,6 +217,11 @@ public final class ClusterAdmission {
     }
   }
 
+  /** Records that two clusters have responded on one connection to this endpoint. */
+  public void mayLeadToSeveralClusters(Endpoint endpoint) {
+    sharedEndpoints.put(endpoint, 0);
+  }
+
   /** Returns whether the final check before a switch is waiting for an attempt at this endpoint. */
   public boolean isCheckingAgain(Endpoint endpoint) {
     return finalCheck != null && finalCheck.untried().contains(endpoint);
@@ -266,6 +275,8 @@ public final class ClusterAdmission {
   }
 
   private @Nullable Status admit(Endpoint endpoint, MemberReport report, boolean isAlone) {
+    sharedEndpoints.computeIfPresent(
+        endpoint, (shared, attempts) -> report.clusterId() == cluster.id() ? 0 : attempts + 1);
     if (report.clusterId() == cluster.id()) {
       finalCheck = null;
       if (report.leaderId() != 0 || !report.hasLeaderInfo()) {
@@ -288,8 +299,7 @@ public final class ClusterAdmission {
     }
     Map<Endpoint, Long> agreeing = reporting(report.clusterId());
     agreeing.put(endpoint, report.memberId());
-    Optional<String> objection =
-        acceptsAnyCluster ? Optional.empty() : objection(report.clusterId(), agreeing);
+    Optional<String> objection = objection(report.clusterId(), agreeing);
     if (objection.isPresent()) {
       String past =
           cluster.witnesses().containsKey(endpoint)
@@ -364,9 +374,9 @@ public final class ClusterAdmission {
     EndpointOrigins origins = cluster.origins();
     Map<Endpoint, Long> witnesses = cluster.witnesses();
     Optional<String> objection =
-        new NewClusterRules(
-                origins, witnesses, cluster.suspects(clusterId), agreeing, allowsNewCluster)
-            .objection();
+        new NewClusterRules(origins, witnesses, cluster.suspects(clusterId), agreeing, requirement)
+            .objection()
+            .or(() -> sharedEndpointObjection(agreeing.keySet()));
     if (objection.isPresent()) {
       finalCheck = null;
       return objection;
@@ -384,6 +394,14 @@ public final class ClusterAdmission {
         : Optional.of(
             "before it switches, the client checks whether the old cluster still answers at "
                 + untried);
+  }
+
+  private Optional<String> sharedEndpointObjection(Set<Endpoint> agreeing) {
+    return agreeing.stream()
+        .filter(sharedEndpoints::containsKey)
+        .filter(each -> sharedEndpoints.getOrDefault(each, 0) < ATTEMPTS_AT_SHARED_ENDPOINT)
+        .findFirst()
+        .map(each -> "before it switches, the client checks whether " + each + " leads to both");
   }
 
   /**

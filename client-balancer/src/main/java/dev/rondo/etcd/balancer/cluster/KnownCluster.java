@@ -3,6 +3,8 @@ package dev.rondo.etcd.balancer.cluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
+import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;
@@ -45,15 +47,18 @@ public final class KnownCluster {
   private static final int MAX_FOREIGN_IDS = 1_000;
 
   private final RestoreDetector store = new RestoreDetector();
+  private final DamageReports damage = new DamageReports();
   private volatile LeaderTracker leader = new LeaderTracker();
   private volatile boolean areReadTxnsSafe;
   private volatile boolean doAllMembersCheckGets;
   private volatile List<AlarmMember> alarms = List.of();
 
+  // The following fields are written under the lock, and read for every response.
+  private volatile long id;
+  private volatile boolean isChosen;
+
   // The following fields are guarded by this.
   private final Set<MemberKey> fragile = new HashSet<>(); // last seen with a FRAGILE_VERSION
-  private long id;
-  private boolean isChosen;
   private boolean wasReached;
   private List<Endpoint> endpoints = List.of();
   private @Nullable EndpointOrigins discovered; // null if the endpoints are a fixed list
@@ -75,6 +80,11 @@ public final class KnownCluster {
     return store;
   }
 
+  /** Returns what the client knows about members with damaged data. */
+  public DamageReports damage() {
+    return damage;
+  }
+
   public LeaderTracker leader() {
     return leader;
   }
@@ -91,8 +101,13 @@ public final class KnownCluster {
   }
 
   /** Returns the cluster ID, or 0 while it is unknown. */
-  public synchronized long id() {
+  public long id() {
     return id;
+  }
+
+  /** Returns whether the cluster ID in a response shows that another cluster has sent it. */
+  public boolean isOtherThan(long clusterId) {
+    return clusterId != 0 && isChosen && clusterId != id;
   }
 
   /**
@@ -182,6 +197,7 @@ public final class KnownCluster {
   }
 
   void setAlarms(List<AlarmMember> reported) {
+    damage.setCorruptAlarms(StatusAlarms.membersWithCorruptAlarm(reported));
     alarms = reported;
   }
 
@@ -189,7 +205,7 @@ public final class KnownCluster {
    * Returns whether the client has chosen its cluster. Returns false at startup, and again after
    * the application has replaced all endpoints, until the next choice is made.
    */
-  public synchronized boolean isChosen() {
+  public boolean isChosen() {
     return isChosen;
   }
 
@@ -245,7 +261,7 @@ public final class KnownCluster {
       formerWitnesses.clear();
       alwaysForeign.clear();
       foreignIds.clear();
-      alarms = List.of();
+      setAlarms(List.of());
     }
     id = clusterId;
     isChosen = true;

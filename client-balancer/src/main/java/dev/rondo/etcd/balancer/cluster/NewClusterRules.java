@@ -28,6 +28,8 @@ import java.util.Set;
  *       the new ID, so that the other endpoints cannot cause a switch by themselves.
  *   <li>If no deciding endpoint is a witness, and the endpoints come from DNS SRV records, the
  *       client switches only with {@code allowNewCluster(true)}.
+ *   <li>The jetcd bridge has no such setting, so it only requires that every deciding endpoint
+ *       reports the new ID.
  * </ul>
  *
  * @param origins the configured endpoints, and the endpoints from the member list
@@ -38,14 +40,22 @@ import java.util.Set;
  *     default, unless it is a configured endpoint.
  * @param agreeing the endpoints that report the new cluster ID, each with the ID of the member that
  *     it reaches
- * @param allowsNewCluster set by the builder call {@code allowNewCluster(true)}
  */
-record NewClusterRules(
+public record NewClusterRules(
     EndpointOrigins origins,
     Map<Endpoint, Long> witnesses,
     Set<Endpoint> suspects,
     Map<Endpoint, Long> agreeing,
-    boolean allowsNewCluster) {
+    Requirement requirement) {
+  /** Which endpoints must report a new cluster ID. */
+  public enum Requirement {
+    /** The default. */
+    ALL_AND_TWO_MEMBERS,
+    /** The rule of the jetcd bridge. */
+    ALL,
+    /** The rule of {@code allowNewCluster(true)}. */
+    MAJORITY
+  }
 
   /** Returns why the client must not switch yet, or empty if enough endpoints report the new ID. */
   Optional<String> objection() {
@@ -53,7 +63,7 @@ record NewClusterRules(
     List<Endpoint> decidingWitnesses = deciding.stream().filter(witnesses::containsKey).toList();
     // Only DNS needs a witness here. If the application itself has removed all witnesses from its
     // endpoint list, it has deliberately chosen the remaining endpoints.
-    if (decidingWitnesses.isEmpty() && origins.isFromDns() && !allowsNewCluster) {
+    if (decidingWitnesses.isEmpty() && origins.isFromDns() && isStrict()) {
       return Optional.of(
           "the client does not switch, because none of the SRV targets has led to the old cluster;"
               + " set allowNewCluster(true) to let DNS choose another cluster");
@@ -61,6 +71,10 @@ record NewClusterRules(
     return shortfall(deciding)
         .or(() -> witnessShortfall(decidingWitnesses))
         .or(() -> singleMember(deciding));
+  }
+
+  private boolean isStrict() {
+    return requirement == Requirement.ALL_AND_TWO_MEMBERS;
   }
 
   /**
@@ -80,12 +94,13 @@ record NewClusterRules(
 
   private Optional<String> shortfall(List<Endpoint> voters) {
     List<Endpoint> missing = missing(voters);
-    boolean isEnough = allowsNewCluster ? margin(voters) > 0 : missing.isEmpty();
+    boolean isMajority = requirement == Requirement.MAJORITY;
+    boolean isEnough = isMajority ? margin(voters) > 0 : missing.isEmpty();
     return isEnough
         ? Optional.empty()
         : Optional.of(
             "the client switches once %s endpoints report the new cluster ID; still missing: %s"
-                .formatted(allowsNewCluster ? "most" : "all", missing));
+                .formatted(isMajority ? "most" : "all", missing));
   }
 
   /**
@@ -118,9 +133,8 @@ record NewClusterRules(
   }
 
   /**
-   * Returns an objection if only one member reports the new ID, unless {@code allowsNewCluster} is
-   * set. A second member is required because an unrelated cluster can take over a single address by
-   * accident.
+   * Returns an objection if only one member reports the new ID and the rules require two. A second
+   * member is required because an unrelated cluster can take over a single address by accident.
    *
    * <p>The second member's endpoint does not have to be a witness. The client may have reached only
    * one member before the restore, or the hosts may have been restored one by one.
@@ -134,7 +148,7 @@ record NewClusterRules(
                         || origins.configured().contains(each)
                         || (deciding.contains(each) && !suspects.contains(each)))
             .toList();
-    if (allowsNewCluster || countMembers(trusted, agreeing) > 1) {
+    if (!isStrict() || countMembers(trusted, agreeing) > 1) {
       return Optional.empty();
     }
     String ignored =

@@ -41,10 +41,6 @@ final class AddressAttempt {
    * The reason for dropping a connection on which a response had a different cluster ID. The next
    * connection attempt decides whether the client accepts the new cluster.
    */
-  private static final Status OTHER_CLUSTER =
-      Status.UNAVAILABLE.withDescription(
-          "a response on this connection came from a different cluster; reconnecting");
-
   private static final Status VERIFY_AGAIN =
       Status.UNAVAILABLE.withDescription(
           "reconnecting to verify the server's certificate against the SRV domain");
@@ -96,7 +92,7 @@ final class AddressAttempt {
     connection.observeResponders(
         context.search().mayHideMembers() && !pool.isConnected(),
         () -> context.synchronization().execute(() -> pool.onL7BalancerDetected(connection)),
-        () -> context.synchronization().execute(() -> pool.drop(connection, OTHER_CLUSTER)));
+        () -> context.synchronization().execute(() -> pool.onOtherCluster(connection)));
     this.monitored =
         MonitoredConnection.of(
             connection,

@@ -226,6 +226,14 @@ public final class EndpointPool implements SearchedEndpoint {
     spare.forEach(member -> member.connection().drain(NOT_NEEDED));
   }
 
+  /** Called when a second cluster has responded on a connection, which only a proxy can cause. */
+  void onOtherCluster(EndpointConnection connection) {
+    if (memberOf(connection).isPresent()) {
+      context.admission().mayLeadToSeveralClusters(endpoint);
+    }
+    drop(connection, EndpointConnection.OTHER_CLUSTER);
+  }
+
   /**
    * Handles a connection that has been closed, or that the server is about to close (GOAWAY). Calls
    * in flight may complete on it.

@@ -51,10 +51,8 @@ public enum MemberVerdict {
    */
   NO_QUORUM,
   /**
-   * The member does not have the same data as the other members. Either it is lagging, and does not
-   * answer linearizable reads while other members do, or etcd has raised the {@code CORRUPT} alarm
-   * for it. The {@code reason} that comes with the verdict says which. Watches and linearizable
-   * reads fail over to other members.
+   * The member is lagging: it does not answer linearizable reads, while other members do. Watches
+   * and linearizable reads fail over to other members.
    */
   BEHIND,
   /**
@@ -63,6 +61,13 @@ public enum MemberVerdict {
    * {@link #BEHIND}.
    */
   ISOLATED,
+  /**
+   * The member's data may be damaged. Either etcd has raised the {@code CORRUPT} alarm for it, or
+   * the member has confirmed an older revision than the client has seen at another member. Reads
+   * and watches go to other members, and a linearizable read returns this member's data only if a
+   * second member has the same data.
+   */
+  CORRUPT,
   /**
    * The member does not respond to a probe although its TCP connection is open, while another
    * member does respond. It may be frozen, or partitioned from the client. The member gets no new

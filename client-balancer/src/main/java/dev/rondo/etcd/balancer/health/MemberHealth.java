@@ -21,6 +21,15 @@ import java.util.stream.Stream;
  * runs in gRPC's synchronization context.
  */
 public final class MemberHealth {
+  /** Why the member's data may be damaged. */
+  public enum Damage {
+    NONE,
+    /** etcd has raised the {@code CORRUPT} alarm for the member. */
+    ALARM,
+    /** The member has confirmed an older revision than another member has reached. */
+    DIVERGED
+  }
+
   private final ClusterHealth cluster;
   private final LivenessTracker signs;
   private final Confirmations confirmations;
@@ -28,7 +37,7 @@ public final class MemberHealth {
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
   private volatile boolean isBalancer;
-  private volatile boolean isCorrupt;
+  private volatile Damage damage = Damage.NONE;
   private boolean isProxy;
   private volatile String version = "";
   private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // from the latest ruling
@@ -81,21 +90,19 @@ public final class MemberHealth {
   }
 
   /**
-   * Returns the verdict that routing uses. This is the {@link Judge}'s verdict if the judge has
-   * found a fault. Otherwise it is the first of these that applies: {@code BEHIND} if the member is
-   * corrupt, {@code DEFRAGMENTING} if this client is defragmenting it, {@code SLOW} if it is slow
-   * for serializable or linearizable reads, and {@code HEALTHY}.
-   *
-   * <p>A corrupt member gets the verdict {@code BEHIND}, because its data differs from the other
-   * members' data, and a new enum constant would break exhaustive switches in applications.
+   * Returns the verdict that routing uses. A member with damaged data is {@code CORRUPT}, unless it
+   * does not respond at all. Otherwise this is the {@link Judge}'s verdict if the judge has found a
+   * fault, or else the first of these that applies: {@code DEFRAGMENTING} if this client is
+   * defragmenting the member, {@code SLOW} if it is slow for serializable or linearizable reads,
+   * and {@code HEALTHY}.
    */
   public MemberVerdict verdict() {
     MemberVerdict now = judged;
+    if (damage != Damage.NONE && now.compareTo(MemberVerdict.CORRUPT) < 0) {
+      return MemberVerdict.CORRUPT;
+    }
     if (now != MemberVerdict.HEALTHY) {
       return now;
-    }
-    if (isCorrupt) {
-      return MemberVerdict.BEHIND;
     }
     if (isDefragmenting()) {
       return MemberVerdict.DEFRAGMENTING;
@@ -139,9 +146,11 @@ public final class MemberHealth {
       case STALE -> "its watch heartbeats are overdue, which may be due to this client's network";
       case NO_QUORUM -> noQuorum;
       case BEHIND ->
-          isCorrupt
-              ? "etcd has raised the CORRUPT alarm for it, so its data may be damaged"
-              : "reads are overdue at this member but not at others; check its disk and network";
+          "reads are overdue at this member but not at others; check its disk and network";
+      case CORRUPT ->
+          damage == Damage.DIVERGED
+              ? "it has lost changes that other members have, so its data is damaged"
+              : "etcd has raised the CORRUPT alarm for it, so its data may be damaged";
       case ISOLATED -> noQuorum + ", while another member has a quorum";
       case SILENT -> "it does not respond to a probe, while another member does" + silenceHint();
     };
@@ -281,13 +290,11 @@ public final class MemberHealth {
     return defragmentations.get() > 0;
   }
 
-  /** Returns whether etcd has raised the {@code CORRUPT} alarm for this member. */
-  public boolean isCorrupt() {
-    return isCorrupt;
-  }
-
-  public void setCorrupt(boolean isCorrupt) {
-    this.isCorrupt = isCorrupt;
+  /** Records whether the member's data may be damaged, and returns whether that has changed. */
+  public boolean setDamage(Damage found) {
+    boolean hasChanged = found != damage;
+    damage = found;
+    return hasChanged;
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -298,6 +299,9 @@ public interface Calls {
 
   /** Returns the connection's restore detector, which sees the responses of all its calls. */
   RestoreDetector history();
+
+  /** Returns what the connection knows about damaged data in its cluster. */
+  DamageReports damage();
 
   /**
    * Reports that a watch, cache, lease, lock or campaign has ended without being closed, and that

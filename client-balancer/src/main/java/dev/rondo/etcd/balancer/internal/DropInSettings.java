@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Settings for a connection that acts as a drop-in replacement for an ordinary gRPC client. The
  * jetcd bridge uses them. The goal is that no call fails if it would have succeeded with the
  * ordinary client. For the same reason, a drop-in connection waits for host names that do not exist
- * yet, and accepts a different cluster as soon as no member of the previous cluster is connected.
+ * yet, and follows a new cluster ID even if its endpoints lead to only one member.
  *
  * @param patience how long the client waits for an unresponsive member. This timeout applies to
  *     drop-in calls that were sent to the member and cannot be retried. It also determines when the

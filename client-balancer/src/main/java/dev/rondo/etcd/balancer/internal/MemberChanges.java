@@ -26,7 +26,7 @@ public final class MemberChanges {
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
     SharedDeadline deadline = new SharedDeadline(calls, rpc.operation());
     Duration timeout = calls.settings().timeout();
-    var read = Rpcs.Kv.GET.named(rpc.operation());
+    var read = Rpcs.Kv.QUORUM_GET.named(rpc.operation());
     return Operations.chain(
         rpc.operation(),
         calls

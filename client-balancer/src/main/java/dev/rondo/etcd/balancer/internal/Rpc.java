@@ -81,6 +81,11 @@ public record Rpc<Q, R>(
      */
     CONFIRMED_REVISION,
     /**
+     * The RPC is a linearizable read whose caller uses the stored data in the response, so the
+     * client must not return a response that may be damaged.
+     */
+    RETURNS_DATA,
+    /**
      * The RPC puts or deletes keys, which is normally fast. Other changes, such as a compaction,
      * may take a long time on a member that is healthy and keeps serving reads.
      */
@@ -127,6 +132,28 @@ public record Rpc<Q, R>(
   /** Returns a copy of this RPC with the trait {@link Trait#DIRECT_ONLY}. */
   public Rpc<Q, R> directOnly() {
     return with(Trait.DIRECT_ONLY);
+  }
+
+  /**
+   * Returns a copy of this RPC whose response is returned even if it is outdated or may be damaged.
+   * The requests that check another response use it.
+   */
+  public Rpc<Q, R> unchecked() {
+    return without(Trait.CONFIRMED_REVISION).without(Trait.RETURNS_DATA);
+  }
+
+  Rpc<Q, R> without(Trait trait) {
+    Set<Trait> rest = EnumSet.noneOf(Trait.class);
+    rest.addAll(traits);
+    rest.remove(trait);
+    return new Rpc<>(
+        operation,
+        method,
+        header,
+        kind,
+        Collections.unmodifiableSet(rest),
+        inWireClass,
+        maxResponseBytes);
   }
 
   /** Returns whether this RPC has the trait. */

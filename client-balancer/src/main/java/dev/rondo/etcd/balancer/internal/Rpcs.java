@@ -8,6 +8,7 @@ import static dev.rondo.etcd.balancer.internal.Rpc.Trait.CONFIRMED_REVISION;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.LEADER;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.LEARNERS;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.OVERLAPPING_ATTEMPTS;
+import static dev.rondo.etcd.balancer.internal.Rpc.Trait.RETURNS_DATA;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.WITHOUT_QUORUM;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.WRITES_KEYS;
 
@@ -113,7 +114,11 @@ public final class Rpcs {
   /** The RPCs of the key-value service. */
   public static final class Kv {
     public static final Rpc<RangeRequest, RangeResponse> GET =
-        read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader).with(CONFIRMED_REVISION);
+        read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader)
+            .with(CONFIRMED_REVISION, RETURNS_DATA);
+
+    /** A get that only tests the quorum, and so also works on a member with damaged data. */
+    public static final Rpc<RangeRequest, RangeResponse> QUORUM_GET = GET.without(RETURNS_DATA);
 
     /**
      * A request for {@link #GET} that returns no keys, but needs a quorum like any other
@@ -157,7 +162,8 @@ public final class Rpcs {
 
     /** A transaction that only reads. */
     public static final Rpc<TxnRequest, TxnResponse> READ_TXN =
-        read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader).with(CONFIRMED_REVISION);
+        read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
+            .with(CONFIRMED_REVISION, RETURNS_DATA);
 
     /** A transaction that contains only comparisons and serializable gets. */
     public static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =

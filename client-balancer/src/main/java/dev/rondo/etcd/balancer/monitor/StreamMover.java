@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.monitor;
 
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.StreamFreshness;
 import dev.rondo.etcd.balancer.health.StreamProgress;
@@ -48,7 +49,7 @@ final class StreamMover {
 
   private static final Status CORRUPT =
       Status.UNAVAILABLE.withDescription(
-          "moved away from the member, because etcd has raised the CORRUPT alarm for it");
+          "moved away from the member, because its data may be damaged");
 
   /** A series of consecutive ticks in which one stream is stuck, or its member is faulty. */
   private static final class Episode {
@@ -131,7 +132,7 @@ final class StreamMover {
             && member.connection().isFree()
             && isStuck(member, attempt, stream);
     updateStaleness(member, attempt, stream);
-    if (health.isCorrupt() && !stream.isRenewal() && hasHealthyVoter()) {
+    if (health.verdict() == MemberVerdict.CORRUPT && !stream.isRenewal() && hasHealthyVoter()) {
       attempt.leave(CORRUPT); // the owner cannot choose to stay, and no budget is charged
       health.clock().start();
       return;
@@ -178,10 +179,13 @@ final class StreamMover {
     stream.setStale(member.health().wants(WantedAction.MARK_STALE) || stream.progress().isStale());
   }
 
-  /** Returns whether any connection to this member knows of a {@code CORRUPT} alarm for it. */
+  /** Returns whether any connection to this member has the verdict {@code CORRUPT}. */
   private static boolean isCorrupt(MemberKey member, List<MonitoredConnection> connections) {
     return connections.stream()
-        .anyMatch(each -> each.connection().member().equals(member) && each.health().isCorrupt());
+        .anyMatch(
+            each ->
+                each.connection().member().equals(member)
+                    && each.health().verdict() == MemberVerdict.CORRUPT);
   }
 
   private boolean hasHealthyVoter() {

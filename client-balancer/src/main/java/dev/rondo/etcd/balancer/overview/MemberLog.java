@@ -160,7 +160,7 @@ final class MemberLog {
           case SILENT -> ". Check the member and the network path to it";
           case NO_QUORUM, ISOLATED -> ". Check this member's disk and peer connections";
           case STALE -> ". Check this client's network and the load on etcd";
-          default -> ""; // for BEHIND, the reason or the warning about the alarm has the advice
+          default -> ""; // for BEHIND and CORRUPT, the reason or another warning has the advice
         };
   }
 }

@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.function.Consumer;
@@ -156,6 +157,7 @@ public final class ProbeSender {
     }
     long start = scheduler.nanoTime();
     RestoreDetector.StorePosition begun = shared.store().latest();
+    RestoreDetector.RaftIndexes knownIndexes = shared.store().raftIndexes();
     MemberProbe.send(
         shared.channel().get(),
         connection,
@@ -165,12 +167,18 @@ public final class ProbeSender {
         scheduler.deadline(timeout),
         (message, status) -> {
           var response = request.ended(message, status, scheduler.nanoTime() - start);
+          if (!connection.respondedBy(response.header())) {
+            then.accept(request.ended(null, EndpointConnection.OTHER_CLUSTER, response.took()));
+            return;
+          }
           reportLiveness(request, response);
           if (token != null) {
             reportToken(token, response);
           }
           if (message instanceof RangeResponse) {
-            shared.store().observe(begun, response.header(), /* isQuorumConfirmed= */ true);
+            shared.store().observeQuorumProbe(begun, response.header());
+          } else if (message instanceof StatusResponse reply) {
+            shared.store().observeStatus(begun, knownIndexes, reply);
           }
           then.accept(response);
         });
@@ -182,7 +190,6 @@ public final class ProbeSender {
    * as a probe's round trip, because its duration may include an election.
    */
   private void reportLiveness(ProbeRequest<?, ?> request, ProbeResponse<?> response) {
-    connection.respondedBy(response.header());
     if (FailureReason.isProxyError(response.status())) {
       expectResponse();
     } else if (response.isServed() && request.path() == ReadPath.QUORUM) {

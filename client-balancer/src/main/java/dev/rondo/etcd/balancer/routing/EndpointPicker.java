@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.routing;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.login.Token;
@@ -202,7 +203,7 @@ public final class EndpointPicker extends SubchannelPicker {
             connection ->
                 !RoutingRules.isOvertaken(connection.health().verdict())
                     || (requiredMember == RequiredMember.LEADER
-                        && connection.health().isCorrupt()));
+                        && connection.health().verdict() == MemberVerdict.CORRUPT));
     return preferHealthy(
         prefer(current, connection -> !request.avoided().contains(connection.member())));
   }

@@ -9,9 +9,8 @@ import java.util.List;
 
 /**
  * The connections that each kind of request may use, according to the pick policy and the members'
- * verdicts. A member with a {@code CORRUPT} alarm gets reads and streams only if no other member is
- * connected. It may get writes, because etcd rejects writes on every member while the alarm is
- * active.
+ * verdicts. A {@code CORRUPT} member gets reads and streams only if no other member is connected.
+ * It may get writes, because it may be the leader.
  *
  * @param leader the connections for writes; empty while writes have to wait for a leader
  * @param quorum the connections for linearizable reads; empty while these reads have to wait for a
@@ -75,9 +74,9 @@ public record PickTargets(
     return new PickTargets(writers, readsAtLeader ? leader : voting, voting, readers, all, stalled);
   }
 
-  /** Returns the members without a {@code CORRUPT} alarm, or all members if each has one. */
+  /** Returns the members that are not corrupt, or all members if each one is. */
   private static List<EndpointConnection> preferIntact(List<EndpointConnection> connections) {
-    return EndpointPicker.prefer(connections, each -> !each.health().isCorrupt());
+    return EndpointPicker.prefer(connections, each -> verdict(each) != MemberVerdict.CORRUPT);
   }
 
   private static List<EndpointConnection> forWrites(
@@ -95,8 +94,7 @@ public record PickTargets(
    * leader first.
    */
   private static boolean isUnfitForReads(List<EndpointConnection> leaders) {
-    return usable(leaders).stream()
-        .anyMatch(each -> RoutingRules.isOvertaken(verdict(each)) || each.health().isCorrupt());
+    return usable(leaders).stream().anyMatch(each -> RoutingRules.isOvertaken(verdict(each)));
   }
 
   private static List<EndpointConnection> usable(List<EndpointConnection> connections) {

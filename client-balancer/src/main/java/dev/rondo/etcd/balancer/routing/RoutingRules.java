@@ -56,12 +56,11 @@ public final class RoutingRules {
 
   /**
    * Returns whether a member with this verdict is <em>overtaken</em>, which means that other
-   * members have been shown to do better, so that a failover would help. A member with a {@code
-   * CORRUPT} alarm is included, because it gets the verdict {@code BEHIND}.
+   * members have been shown to do better, so that a failover would help.
    */
   public static boolean isOvertaken(MemberVerdict verdict) {
     return switch (verdict) {
-      case BEHIND, ISOLATED, SILENT -> true;
+      case BEHIND, ISOLATED, CORRUPT, SILENT -> true;
       case HEALTHY, SLOW, DEFRAGMENTING, STALE, NO_QUORUM, NOT_CONNECTED -> false;
     };
   }

@@ -281,11 +281,9 @@ public final class CallAttempt {
   }
 
   /** Passes a response header to {@link EndpointConnection#respondedBy}. */
-  public void respondedBy(ResponseHeader header) {
+  public boolean respondedBy(ResponseHeader header) {
     AttemptStream last = stream;
-    if (last != null) {
-      last.connection().respondedBy(header);
-    }
+    return last == null || last.connection().respondedBy(header);
   }
 
   /** Returns how far the attempt has got. The result is final once the gRPC call is closed. */

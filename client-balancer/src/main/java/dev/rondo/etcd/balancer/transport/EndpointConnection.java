@@ -50,6 +50,11 @@ import org.jspecify.annotations.Nullable;
  * context.
  */
 public final class EndpointConnection {
+  /** Why a connection, a stream or a probe has ended after a response from another cluster. */
+  public static final Status OTHER_CLUSTER =
+      Status.UNAVAILABLE.withDescription(
+          "a response on this connection came from a different cluster; reconnecting");
+
   private static final Status CHANNEL_ENDED =
       Status.UNAVAILABLE.withDescription(
           "the gRPC channel was shut down before the call completed");
@@ -157,14 +162,17 @@ public final class EndpointConnection {
    * Records the Raft term in a response header, and checks which member and cluster have sent the
    * response. A proxy may route requests on the same connection to different members, or even to a
    * different cluster.
+   *
+   * @return false if the response is from another cluster than the connection's first response. The
+   *     caller must then discard the response, and the client replaces the connection
    */
-  public void respondedBy(ResponseHeader header) {
+  public boolean respondedBy(ResponseHeader header) {
     long clusterId = header.getClusterId();
     if (firstClusterId == 0) {
       firstClusterId = clusterId;
     } else if (clusterId != firstClusterId && clusterId != 0) {
       onOtherCluster.run();
-      return;
+      return false;
     }
     if (header.getRaftTerm() > term) {
       term = header.getRaftTerm();
@@ -178,6 +186,7 @@ public final class EndpointConnection {
     } else if (memberId != firstMemberId && memberId != 0 && !health.isBalancer()) {
       onOtherMember.run();
     }
+    return true;
   }
 
   /** Returns the highest Raft term in the response headers on this connection. */

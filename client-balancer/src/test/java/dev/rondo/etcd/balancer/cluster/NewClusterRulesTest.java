@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.cluster.NewClusterRules.Requirement;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +63,15 @@ class NewClusterRulesTest {
     Set<Endpoint> suspected = Set.copyOf(endpoints(suspects));
 
     var byDefault =
-        new NewClusterRules(origins, members(witnesses), suspected, members(agreeing), false);
+        new NewClusterRules(
+            origins,
+            members(witnesses),
+            suspected,
+            members(agreeing),
+            Requirement.ALL_AND_TWO_MEMBERS);
     var ifAllowed =
-        new NewClusterRules(origins, members(witnesses), suspected, members(agreeing), true);
+        new NewClusterRules(
+            origins, members(witnesses), suspected, members(agreeing), Requirement.MAJORITY);
 
     assertThat(byDefault.objection().isEmpty()).isEqualTo(isAcceptedByDefault);
     assertThat(ifAllowed.objection().isEmpty()).isEqualTo(isAcceptedIfAllowed);
@@ -74,7 +81,9 @@ class NewClusterRulesTest {
   void endpointsThatHaveLeftTheOldClusterCannotOutvoteItsLastWitness() {
     var origins = new EndpointOrigins(endpoints("c"), endpoints("a b c"), false);
 
-    var rules = new NewClusterRules(origins, members("c3"), Set.of(), members("a4 b5"), true);
+    var rules =
+        new NewClusterRules(
+            origins, members("c3"), Set.of(), members("a4 b5"), Requirement.MAJORITY);
 
     assertThat(rules.objection()).isPresent();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
 import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.StatusResponse;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,52 @@ class RestoreDetectorTest {
     quorum(history.latest(), CLUSTER, 100, 6);
 
     quorum(history.latest(), CLUSTER, 100, 5);
+
+    assertThat(replaced).hasValue(0);
+  }
+
+  private void status(long member, long leader, long raftIndex) {
+    history.observeStatus(
+        history.latest(), history.raftIndexes(), statusOf(member, leader, raftIndex));
+  }
+
+  private static StatusResponse statusOf(long member, long leader, long raftIndex) {
+    return StatusResponse.newBuilder()
+        .setHeader(header(CLUSTER, 120, 5).toBuilder().setMemberId(member))
+        .setLeader(leader)
+        .setRaftIndex(raftIndex)
+        .build();
+  }
+
+  @Test
+  void detectsARestoreOnceIfTheRaftIndexesFall() {
+    status(1, 1, 107);
+    status(2, 1, 107);
+
+    status(1, 1, 6);
+    status(2, 1, 6);
+
+    assertThat(history.latest()).isEqualTo(new StorePosition(1, CLUSTER, 120, 0, 0));
+    assertThat(replaced).hasValue(1);
+  }
+
+  @Test
+  void aCrashALaggingMemberAndAStartingMemberDoNotIndicateARestore() {
+    status(1, 1, 107);
+
+    status(1, 1, 100);
+    status(2, 1, 6);
+    status(1, 0, 6);
+
+    assertThat(replaced).hasValue(0);
+  }
+
+  @Test
+  void anOutOfOrderStatusDoesNotIndicateARestore() {
+    RestoreDetector.RaftIndexes known = history.raftIndexes();
+    status(1, 1, 107);
+
+    history.observeStatus(history.latest(), known, statusOf(1, 1, 6));
 
     assertThat(replaced).hasValue(0);
   }

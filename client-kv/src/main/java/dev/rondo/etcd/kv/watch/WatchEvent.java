@@ -141,8 +141,9 @@ public interface WatchEvent {
    * @param isFirst whether this is the first page
    * @param remaining the number of keys in the pages that follow; 0 on the last page
    * @param isRestored whether the range is being read because etcd's data was replaced, for example
-   *     by a restore from a backup. If so, {@code revision} may be lower than the revisions of
-   *     earlier events
+   *     by a restore from a backup, or because earlier events may have come from a corrupt member.
+   *     If so, {@code revision} may be lower than the revisions of earlier events, and a value may
+   *     differ although its mod revision is the same
    */
   record Resynced(
       Revision revision, List<KeyValue> kvs, boolean isFirst, long remaining, boolean isRestored)

@@ -207,7 +207,7 @@ final class ExactlyOnceWrite {
     } else if (AmbiguousErrors.mayBeAboutGet(last.code(), guarded.request())) {
       pool.discard(slot); // the members may have diverged, and the slot with them
       failAsUnknown(last);
-    } else if (caller.nanosLeft() <= 0) {
+    } else if (caller.nanosLeft() <= 0 || isFromOtherData(last)) {
       giveUp(slot, last);
     } else {
       caller.then(
@@ -215,6 +215,11 @@ final class ExactlyOnceWrite {
           reading -> voided(slot, reading, last),
           again -> giveUp(slot, hasCode(again, Code.CLOSED) ? again : last));
     }
+  }
+
+  /** The slot cannot show what another cluster, or a member that has diverged, has done. */
+  private static boolean isFromOtherData(EtcdException failure) {
+    return failure.code() == Code.CLUSTER_ID_MISMATCH || failure.code() == Code.DATA_LOSS;
   }
 
   /**

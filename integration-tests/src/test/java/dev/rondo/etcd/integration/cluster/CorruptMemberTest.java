@@ -99,7 +99,7 @@ class CorruptMemberTest {
         .anyMatch(
             known ->
                 known.id().filter(member::equals).isPresent()
-                    && known.verdict() == MemberVerdict.BEHIND
+                    && known.verdict() == MemberVerdict.CORRUPT
                     && known.reason().contains("CORRUPT"));
   }
 

@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.coordination.Counter;
+import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -213,6 +214,27 @@ class RestoreTest {
     cluster.members().forEach(member -> member.proxy().heal());
 
     requireAsStored(cache);
+  }
+
+  @Test
+  void aCacheNoticesARestoreThatLeavesNeitherALowerRevisionNorALowerTerm() {
+    cluster.etcdctl("put", "k1", "old");
+    write(100);
+    Path backup = cluster.backUp(folder.resolve("backup.db"));
+    cluster.etcdctl("put", "k1", "undone");
+    try (Etcd later = Etcd.builder().endpoints(cluster.endpoints()).build();
+        KeyCache cache = later.kv().cache(RANGE)) {
+      await().until(() -> AllConnected.of(later.connection()));
+      cluster.members().forEach(member -> member.proxy().refuse());
+
+      cluster.restore(backup);
+      for (int i = 0; i < 3; i++) {
+        cluster.etcdctl("put", "other", "raises the revision");
+      }
+      cluster.members().forEach(member -> member.proxy().heal());
+
+      await().until(() -> cache.get("k1").orElseThrow().value().utf8().equals("old"));
+    }
   }
 
   @Test

@@ -26,6 +26,7 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +78,43 @@ class WatchThroughProxyTest {
       awaitAll(caches, CacheState.ACTIVE);
 
       assertThatEachHasItsOwn(caches, writer, "reconnected");
+    }
+  }
+
+  @Test
+  void stalenessGrowsWhileTheMemberThatServesTheProxysStreamIsFrozen() {
+    EtcdCluster cluster = shared.cluster();
+    List<EtcdMember> followers = cluster.followers();
+    try (GrpcProxy proxy = GrpcProxy.start(cluster, followers);
+        Etcd client = Etcd.builder().endpoints(proxy.endpoint()).build();
+        Etcd writer = Etcd.builder().endpoints(cluster.leader().endpoint()).build();
+        KeyCache cache = client.kv().cache(KeyRange.prefix("frozen/"))) {
+      cache.awaitRevision(writer.kv().put("frozen/key", "old").header().revision());
+      long opened = System.nanoTime();
+      await("that an idle cache counts as current")
+          .until(() -> cache.staleness().plusSeconds(2).toNanos() < System.nanoTime() - opened);
+      EtcdMember serving =
+          followers.stream()
+              .filter(each -> each.metrics().contains("etcd_debugging_mvcc_watcher_total 1"))
+              .findAny()
+              .orElseThrow();
+
+      serving.pause();
+      try {
+        writer.kv().put("frozen/key", "new");
+        long written = System.nanoTime();
+
+        await()
+            .until(
+                () -> {
+                  Duration age = Duration.ofNanos(System.nanoTime() - written);
+                  assertThat(cache.staleness()).isGreaterThanOrEqualTo(age);
+                  return age.toSeconds() >= 4;
+                });
+        assertThat(cache.get("frozen/key").orElseThrow().value().utf8()).isEqualTo("old");
+      } finally {
+        serving.resume();
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
@@ -16,6 +17,14 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.cluster.maintenance.Alarm;
 import dev.rondo.etcd.cluster.maintenance.AlarmType;
+import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.ServiceRegistry;
+import dev.rondo.etcd.coordination.registry.DirectoryStatus;
+import dev.rondo.etcd.coordination.registry.ServiceDirectory;
+import dev.rondo.etcd.kv.cache.CacheBatch;
+import dev.rondo.etcd.kv.cache.CacheListener;
+import dev.rondo.etcd.kv.cache.CacheSnapshot;
+import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.lease.KeptLease;
@@ -29,6 +38,7 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -107,7 +117,7 @@ class CorruptAlarmTest {
       assertThat(readsAt(follower, () -> readFor(etcd, ofSeconds(20)))).isZero();
       assertThat(etcd.maintenance().knownAlarms()).containsExactly(alarmFor(follower));
       assertThat(etcd.connection().members())
-          .filteredOn(member -> member.verdict() == MemberVerdict.BEHIND)
+          .filteredOn(member -> member.verdict() == MemberVerdict.CORRUPT)
           .singleElement()
           .satisfies(member -> assertThat(member.id()).contains(MemberId.of(follower.id())))
           .extracting(KnownMember::reason)
@@ -193,7 +203,7 @@ class CorruptAlarmTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void ifAllMembersAreCorruptCallsStillGoOutAndTheClientWarns(int members) {
+  void ifAllMembersAreCorruptWatchesStayAndReadsNeedTwoMembers(int members) {
     cluster =
         new SimulatedCluster(
             new EventLoop(1),
@@ -208,14 +218,21 @@ class CorruptAlarmTest {
       cluster.advance(IDLE_CHECK);
 
       assertThat(log.text()).containsOnlyOnce("etcd has raised the CORRUPT alarm for member 1");
-      assertThat(etcd.kv().get("key")).isPresent();
+      if (members == 1) {
+        assertThatThrownBy(() -> etcd.kv().get("key"))
+            .isInstanceOfSatisfying(
+                EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CORRUPT));
+      } else {
+        assertThat(etcd.kv().get("key")).isPresent();
+      }
+      assertThat(etcd.kv().get("key", get -> get.serializable())).isPresent();
       assertThat(watchedMember()).isEqualTo(watched);
       assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
     }
   }
 
   @Test
-  void anAlarmWithoutAMemberCausesOnlyAWarning() {
+  void anAlarmWithoutAMemberGivesNoMemberAVerdict() {
     try (Etcd etcd = connect()) {
       cluster.consensus().raiseCorruptAlarm(0);
 
@@ -223,7 +240,70 @@ class CorruptAlarmTest {
 
       assertThat(log.text()).containsOnlyOnce("etcd has raised the CORRUPT alarm for the cluster");
       assertThat(etcd.connection().members())
-          .noneMatch(member -> member.verdict() == MemberVerdict.BEHIND);
+          .noneMatch(member -> member.verdict() == MemberVerdict.CORRUPT);
+    }
+  }
+
+  @Test
+  void aDirectoryKeepsItsInstancesAsStaleWhileItsCacheCannotReload() {
+    cluster =
+        new SimulatedCluster(
+            new EventLoop(1), new ClusterSetup("3.6.5", 1, Integer.MAX_VALUE, Optional.empty()));
+    try (Etcd etcd = connect()) {
+      ServiceRegistry<String> registry = etcd.coordination().registry("services/", Codec.utf8());
+      etcd.kv().put("services/shop/1", "here");
+      ServiceDirectory<String> directory = registry.directory();
+      directory.awaitLoaded(ofSeconds(5));
+      KeyCache cache = etcd.kv().cache(KeyRange.prefix("services/"));
+
+      cluster.consensus().raiseCorruptAlarm(0);
+      cluster.advance(IDLE_CHECK);
+      List<CacheSnapshot> starts = new ArrayList<>();
+      cache.onChange(
+          new CacheListener() {
+            @Override
+            public void onStart(CacheSnapshot start) {
+              starts.add(start);
+            }
+
+            @Override
+            public void onChange(CacheBatch batch) {}
+          });
+      cluster.advance(ONE_CHECK);
+
+      assertThat(directory.instances("shop")).containsValue("here");
+      assertThat(directory.status().state()).isEqualTo(DirectoryStatus.State.STALE);
+      assertThat(starts).isEmpty();
+
+      cluster.consensus().disarmAlarms();
+      cluster.advance(ONE_CHECK.multipliedBy(2));
+
+      assertThat(directory.status().state()).isEqualTo(DirectoryStatus.State.ACTIVE);
+      assertThat(starts).singleElement().isEqualTo(cache.snapshot());
+    }
+  }
+
+  @Test
+  void aLockIsKeptThroughAnAlarmThatFailsAllReads() {
+    cluster =
+        new SimulatedCluster(
+            new EventLoop(1), new ClusterSetup("3.6.5", 1, Integer.MAX_VALUE, Optional.empty()));
+    try (Etcd etcd = connect()) {
+      HeldLock held = etcd.coordination().lock("lock").acquire(ofSeconds(5));
+      List<Object> losses = new ArrayList<>();
+      held.onLoss(() -> losses.add("lost"));
+      var waiter = etcd.coordination().lock("lock").acquireAsync(ofMinutes(10));
+
+      cluster.advance(ofSeconds(1));
+      cluster.consensus().raiseCorruptAlarm(0);
+      cluster.advance(ofMinutes(3));
+      cluster.consensus().disarmAlarms();
+      cluster.advance(ONE_CHECK.multipliedBy(2));
+
+      assertThat(losses).isEmpty();
+      assertThat(waiter).isNotDone();
+      held.close();
+      cluster.await(waiter).close();
     }
   }
 

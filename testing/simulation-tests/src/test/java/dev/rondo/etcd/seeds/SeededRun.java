@@ -1,6 +1,7 @@
 package dev.rondo.etcd.seeds;
 
 import dev.rondo.etcd.seeds.batch.Bursts;
+import dev.rondo.etcd.seeds.identity.ForeignBackendRun;
 import dev.rondo.etcd.seeds.identity.MisroutedRun;
 import dev.rondo.etcd.seeds.kv.ExpiringWrites;
 import dev.rondo.etcd.seeds.kv.Registers;
@@ -107,6 +108,8 @@ final class SeededRun {
     run.traced(own, () -> RoutineRun.run(seed, own));
     EventLoop misrouted = new EventLoop(seed);
     run.traced(misrouted, () -> MisroutedRun.run(seed, misrouted));
+    EventLoop balanced = new EventLoop(seed);
+    run.traced(balanced, () -> ForeignBackendRun.run(balanced));
     runShortFaults(seed);
   }
 

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 public abstract class FakeCalls implements Calls {
   private final Scheduler scheduler;
   private final RestoreDetector history = new RestoreDetector();
+  private final DamageReports damage = new DamageReports();
   private final Map<Class<?>, Object> shared = new LinkedHashMap<>();
   private final Deque<Runnable> forUsers = new ArrayDeque<>();
   private CallSettings settings = CallSettings.DEFAULT;
@@ -141,6 +143,11 @@ public abstract class FakeCalls implements Calls {
   @Override
   public final <S> S shared(Class<S> type, Supplier<S> make) {
     return type.cast(shared.computeIfAbsent(type, absent -> make.get()));
+  }
+
+  @Override
+  public final DamageReports damage() {
+    return damage;
   }
 
   @Override

@@ -91,6 +91,11 @@ public final class SimulatedProcess {
     return link;
   }
 
+  /** Makes a member of any cluster a further backend of this process's load balancer. */
+  public void addBackend(SimulatedMember member) {
+    front.addBackend(new NetworkLink(loop, name, this::isPaused, order, tracers, member));
+  }
+
   /**
    * Replaces the DNS of this process, which by default answers at once with the addresses from the
    * {@link #front}. See {@link Environment#lookUp} for how to make a lookup slow or fail.

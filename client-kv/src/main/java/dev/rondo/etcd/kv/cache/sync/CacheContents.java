@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.cache.sync;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheEnd;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheContents {
   private final @Nullable CacheMirror mirror;
+  private final DamageReports damage;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile List<CacheNotifier> notifiers = List.of(); // written under the lock
   private volatile boolean isTerminated; // closed or ended; written under the lock
@@ -34,7 +37,10 @@ final class CacheContents {
   private volatile boolean isOutdated; // the store was replaced; written under the lock
   private volatile boolean isChanging; // an update is in progress; set under the lock
 
-  CacheContents(@Nullable CacheMirror mirror) {
+  private volatile int checkedAlarms; // the number of CORRUPT alarms before the last load
+
+  CacheContents(@Nullable CacheMirror mirror, DamageReports damage) {
+    this.damage = damage;
     this.mirror = mirror;
   }
 
@@ -48,10 +54,18 @@ final class CacheContents {
 
   /**
    * Returns the latest snapshot; null if there is none, or if etcd's store has been replaced since
-   * it was loaded.
+   * it was loaded, or if the snapshot may be damaged.
    */
   @Nullable TreeSnapshot current() {
-    return isOutdated ? null : latest;
+    return isOutdated || mayBeDamaged() ? null : latest;
+  }
+
+  /**
+   * Returns whether the client has learned of a {@code CORRUPT} alarm since the contents were
+   * loaded. Call this method before {@link #latest}, because a load changes both.
+   */
+  boolean mayBeDamaged() {
+    return checkedAlarms != damage.alarmCount() && latest != null;
   }
 
   /**
@@ -86,18 +100,21 @@ final class CacheContents {
   /**
    * Replaces the contents with a freshly loaded snapshot. Returns false and changes nothing if the
    * cache is closed or has ended, or if the snapshot is older than contents that are still valid.
+   *
+   * @param alarmCount how many {@code CORRUPT} alarms the connection had seen before the load began
    */
-  boolean load(TreeSnapshot loaded) {
+  boolean load(TreeSnapshot loaded, int alarmCount) {
     TreeSnapshot before = beginChange();
     try {
       if (isTerminated || (!isOutdated && loaded.revision().compareTo(revision()) < 0)) {
         return false;
       }
       if (before == null) {
-        publish(null, loaded, mirror == null ? List.of() : asPuts(loaded), true);
+        publish(
+            null, loaded, mirror == null ? List.of() : asPuts(loaded), OptionalInt.of(alarmCount));
       } else {
         TreeSnapshot after = loaded.after(before);
-        publish(before, after, after.since(before), true);
+        publish(before, after, after.since(before), OptionalInt.of(alarmCount));
       }
       return true;
     } finally {
@@ -121,7 +138,7 @@ final class CacheContents {
       Revision last = events.get(events.size() - 1).revision();
       if (before != null && last.compareTo(before.revision()) > 0) {
         List<CacheChange> changes = new ArrayList<>(events.size());
-        publish(before, before.with(events, changes), changes, false);
+        publish(before, before.with(events, changes), changes, OptionalInt.empty());
       }
     } finally {
       isChanging = false;
@@ -145,12 +162,15 @@ final class CacheContents {
   /**
    * Publishes a new snapshot. The mirror is updated first and without the lock, because it may run
    * the application's codec. Only then do readers and listeners see the snapshot.
+   *
+   * @param loadAfterAlarms the alarm count of a load; empty if the changes come from watch events
    */
   private void publish(
       @Nullable TreeSnapshot before,
       TreeSnapshot after,
       List<CacheChange> changes,
-      boolean isDifference) {
+      OptionalInt loadAfterAlarms) {
+    boolean isDifference = loadAfterAlarms.isPresent(); // only a load produces a difference
     if (mirror != null) {
       mirror.apply(changes);
     }
@@ -162,15 +182,21 @@ final class CacheContents {
         return;
       }
       latest = after;
-      if (isDifference) { // only a load produces a difference
+      if (isDifference) {
         isOutdated = false;
+        checkedAlarms = loadAfterAlarms.getAsInt();
       }
       told = notifiers;
-      if (before == null) {
-        told.forEach(notifier -> notifier.begin(after));
-      } else if (!changes.isEmpty()) {
+      if (before != null && !changes.isEmpty()) {
         var batch = new CacheBatch(after.revision(), changes, isDifference);
-        told.forEach(notifier -> notifier.offer(before, after, batch));
+        told.stream()
+            .filter(CacheNotifier::hasBegun)
+            .forEach(notifier -> notifier.offer(before, after, batch));
+      }
+      if (isDifference && !mayBeDamaged()) {
+        told.stream()
+            .filter(notifier -> !notifier.hasBegun())
+            .forEach(notifier -> notifier.begin(after));
       }
     } finally {
       lock.unlock();
@@ -220,7 +246,7 @@ final class CacheContents {
         return null;
       }
       notifier = new CacheNotifier(this, listener, executor);
-      held = latest;
+      held = mayBeDamaged() ? null : latest; // the next load starts the listener
       if (held != null) {
         notifier.begin(held);
       }

@@ -39,6 +39,7 @@ final class CacheNotifier implements CacheSubscription {
   private final SerialExecutor callbacks;
   private final AtomicBoolean isScheduled = new AtomicBoolean(); // deliverAll is pending
   private volatile boolean isClosed;
+  private volatile boolean hasBegun;
   private volatile @Nullable TreeSnapshot start; // for onStart; null until begin and after delivery
 
   private final ReentrantLock lock = new ReentrantLock(); // acquire after the lock of contents
@@ -59,10 +60,15 @@ final class CacheNotifier implements CacheSubscription {
     lock.lock();
     try {
       start = first;
+      hasBegun = true;
       deliveredNumber = first.number();
     } finally {
       lock.unlock();
     }
+  }
+
+  boolean hasBegun() {
+    return hasBegun;
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
@@ -81,7 +82,7 @@ public final class WatchedKeyCache implements KeyCache {
       KeyRange range,
       CacheOptions options,
       @Nullable CacheMirror mirror) {
-    this.contents = new CacheContents(mirror);
+    this.contents = new CacheContents(mirror, calls.damage());
     this.calls = calls;
     this.namespace = namespace;
     this.range = range;
@@ -187,6 +188,17 @@ public final class WatchedKeyCache implements KeyCache {
 
   @Override
   public CacheSnapshot snapshot() {
+    if (contents.mayBeDamaged()) {
+      String detail =
+          "the contents may be damaged, because etcd has raised the CORRUPT alarm. The cache can be"
+              + " read again as soon as it has reloaded them from intact members";
+      throw EtcdException.of(
+          Code.CORRUPT,
+          WriteOutcome.NOT_APPLIED,
+          "cache",
+          Advice.addTo(detail, Code.CORRUPT),
+          null);
+    }
     CacheSnapshot now = contents.latest();
     if (now == null) {
       throw reason();
@@ -353,6 +365,7 @@ public final class WatchedKeyCache implements KeyCache {
    */
   private final class ContentsListener implements RevisionListener {
     private SortedMap<Bytes, KeyValue> loaded = new TreeMap<>(); // pages of the current load
+    private int alarmCount; // of the CORRUPT alarms before the current load
     private long bytes; // total size of the keys and values in loaded
 
     @Override
@@ -383,6 +396,10 @@ public final class WatchedKeyCache implements KeyCache {
         if (page.isRestored()) {
           contents.markOutdated();
         }
+        // Other pages may have been read before the latest alarm, and waited in the watch's buffer.
+        if (page.isRestored() || contents.latest() == null) {
+          alarmCount = watch.alarmCountAtResync();
+        }
       }
       for (KeyValue kv : page.kvs()) {
         KeyValue known = contents.known(kv);
@@ -390,7 +407,8 @@ public final class WatchedKeyCache implements KeyCache {
         bytes += RangeReader.size(kv);
       }
       if (requireWithinLimits(loaded.size() + page.remaining(), bytes) && page.isLast()) {
-        contents.load(new TreeSnapshot(TreePMap.fromSortedMap(loaded), bytes, page.revision()));
+        contents.load(
+            new TreeSnapshot(TreePMap.fromSortedMap(loaded), bytes, page.revision()), alarmCount);
         waiters.loaded();
         loaded = new TreeMap<>();
       }

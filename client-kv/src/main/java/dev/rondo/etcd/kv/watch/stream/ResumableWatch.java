@@ -45,6 +45,7 @@ final class ResumableWatch implements WatchBuffer.Owner {
   private final boolean keepsTrying;
   private final WatchFreshness freshness;
   private final PublishedState state;
+  private volatile int alarmCountAtResync;
 
   // Accessed only by tasks of the WatchManager.
   private WatchPhase phase = new Unassigned();
@@ -379,6 +380,21 @@ final class ResumableWatch implements WatchBuffer.Owner {
   }
 
   /**
+   * Reads the range again if the watch's options allow that, because the data that the application
+   * has got so far may have come from a damaged member.
+   */
+  void damageSuspected() {
+    if (options.resyncsWhenCompacted() && (next > 0 || phase instanceof Resyncing)) {
+      missedChanges(new WatchEnd.StoreReplaced(Revision.NONE));
+    }
+  }
+
+  /** See {@link WatchHandle#alarmCountAtResync}. */
+  int alarmCountAtResync() {
+    return alarmCountAtResync;
+  }
+
+  /**
    * Ends or resyncs the watch if the compaction at this revision may have removed changes that the
    * watch needs. Called if the member's etcd version is old or unknown. In old versions, a
    * compaction may also drop the deletes that were made at exactly the compacted revision.
@@ -438,6 +454,7 @@ final class ResumableWatch implements WatchBuffer.Owner {
   }
 
   private Resync enterResync(boolean isRestored) {
+    alarmCountAtResync = manager.calls().damage().alarmCount();
     Resync resync = new Resync(manager, this, isRestored);
     moveTo(new Resyncing(resync));
     state.set(WatchState.RESYNCING);
@@ -456,8 +473,11 @@ final class ResumableWatch implements WatchBuffer.Owner {
   /**
    * Called when the application has consumed all pages of a resync that was read at {@code
    * revision}.
+   *
+   * @param readAt when the read of the first page started
    */
-  void resynced(Revision revision) {
+  void resynced(Revision revision, long readAt) {
+    freshness.resynced(readAt);
     next = revision.value() + 1;
     manager.assign(this);
   }

@@ -34,6 +34,7 @@ final class Resync {
   private PageSize size;
   private @Nullable KeyRange rest; // the keys not buffered yet; null after the last page
   private Revision revision = Revision.NONE; // NONE until the first page is in the buffer
+  private long readAt; // when the latest read of a first page started
   private RangeReader.@Nullable Page waiting; // a page that did not fit into the buffer
   private @Nullable CompletableFuture<RangeReader.Page> pendingPage;
   private @Nullable Timer retryTimer;
@@ -58,6 +59,9 @@ final class Resync {
 
   void start() {
     retryTimer = null;
+    if (revision.equals(Revision.NONE)) {
+      readAt = manager.now();
+    }
     KeyRange next = Objects.requireNonNull(rest);
     pendingPage = watch.range().slotFilter().read(next, revision, size, timeout.current());
     manager.whenDone(pendingPage, this::pageReceived);
@@ -137,7 +141,7 @@ final class Resync {
       deliver(waiting);
     } else if (rest == null) {
       isOver = true;
-      watch.resynced(revision);
+      watch.resynced(revision, readAt);
     } else if (pendingPage == null && retryTimer == null) {
       start();
     }

@@ -210,12 +210,14 @@ final class WatchAttempts {
 
   /**
    * Returns whether this error is permanent, so that etcd would reject the next read as well. A
-   * cluster ID mismatch is not permanent: it is treated as an outage.
+   * cluster ID mismatch is not permanent: it is treated as an outage. So is a {@code CORRUPT} error
+   * once the application has the watch, because the watch continues after the repair.
    */
   boolean isPermanentRejection(Code code) {
     return code.text() != null
         && !code.isTransient()
         && code != Code.CLUSTER_ID_MISMATCH
+        && !(code == Code.CORRUPT && isHandedOut())
         && !waitsForCredentials(code);
   }
 

@@ -144,6 +144,11 @@ final class WatchFreshness {
     isHeldBack = given;
   }
 
+  /** Called when the watch has delivered its range from a read that started at {@code readAt}. */
+  void resynced(long readAt) {
+    known = readAt;
+  }
+
   /** Called when the watch has left its stream. */
   void detached() {
     known = currentAt();

@@ -87,6 +87,14 @@ public final class WatchHandle implements Watch {
     watch.delivery().onAvailable(action);
   }
 
+  /**
+   * Returns how many {@code CORRUPT} alarms the connection had seen when the watch last began to
+   * read its range. That read has been checked against the damage that those alarms report.
+   */
+  public int alarmCountAtResync() {
+    return watch.alarmCountAtResync();
+  }
+
   /** Returns whether a server has ever created the watch. */
   public boolean wasCreated() {
     return watch.attempts().wasCreated();

@@ -73,6 +73,7 @@ final class WatchManager implements AutoCloseable {
     this.disconnected = new DelayedWatches(reopener, this::assign);
     this.failed = new DelayedWatches(reopener.withOwnBackoff(), this::assign);
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
+    calls.damage().onSuspected(() -> tasks.execute(this::damageSuspected));
   }
 
   /** Returns the connection's manager, and creates it if necessary. */
@@ -315,6 +316,10 @@ final class WatchManager implements AutoCloseable {
             + " data or the endpoints lead to another cluster",
         now.revision());
     watches.entries().forEach(watch -> watch.storeReplaced(now));
+  }
+
+  private void damageSuspected() {
+    watches.entries().forEach(ResumableWatch::damageSuspected);
   }
 
   /** Called when the connection closes. */

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 class CacheContentsTest {
-  private final CacheContents held = new CacheContents(null);
+  private final CacheContents held = new CacheContents(null, new DamageReports());
 
   private static KeyValue kv(String key, long revision) {
     Revision at = Revision.of(revision);
@@ -28,7 +29,7 @@ class CacheContentsTest {
     KeyValue kv = kv("a", 1);
     var loaded =
         new TreeSnapshot(TreePMap.singleton(kv.key(), kv), kv.key().size(), Revision.of(revision));
-    assertThat(held.load(loaded)).isTrue();
+    assertThat(held.load(loaded, 0)).isTrue();
     return loaded;
   }
 
@@ -49,7 +50,7 @@ class CacheContentsTest {
 
     held.advance(Revision.of(3));
 
-    assertThat(held.load(new TreeSnapshot(TreePMap.empty(), 0, Revision.of(4)))).isFalse();
+    assertThat(held.load(new TreeSnapshot(TreePMap.empty(), 0, Revision.of(4)), 0)).isFalse();
     assertThat(held.revision()).isEqualTo(Revision.of(5));
     assertThat(held.latest().map()).hasSize(1);
   }
@@ -73,7 +74,7 @@ class CacheContentsTest {
     held.apply(put("b", 3));
     held.advance(Revision.of(9));
 
-    assertThat(held.load(new TreeSnapshot(TreePMap.empty(), 0, Revision.of(4)))).isFalse();
+    assertThat(held.load(new TreeSnapshot(TreePMap.empty(), 0, Revision.of(4)), 0)).isFalse();
     assertThat(held.latest()).isNull();
   }
 }

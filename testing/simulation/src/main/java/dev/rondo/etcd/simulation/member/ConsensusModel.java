@@ -33,6 +33,8 @@ public final class ConsensusModel {
   /** A cluster that has lived for a while. A client notices a restore by the lower term. */
   private static final long FIRST_TERM = 100;
 
+  private static final long FIRST_INDEX = 100_000;
+  private static final long RESTORED_INDEX = 8;
   private static final long RESTORED_TERM = 2;
   private static final int FIRST_FOREIGN_MEMBER = 51;
 
@@ -58,6 +60,7 @@ public final class ConsensusModel {
   private StoreCopy committed;
   private @Nullable SimulatedMember leader;
   private long term = FIRST_TERM;
+  private long firstIndex = FIRST_INDEX;
 
   /** Starts the members, one of which leads. */
   public ConsensusModel(EventLoop loop, ClusterSetup setup) {
@@ -141,6 +144,11 @@ public final class ConsensusModel {
 
   long term() {
     return term;
+  }
+
+  /** Returns the Raft index of a place in the log. A restore starts the indexes again. */
+  long raftIndex(int entries) {
+    return firstIndex + entries;
   }
 
   List<LogProposal> log() {
@@ -314,9 +322,12 @@ public final class ConsensusModel {
     origin = origin.restored(backup.entries(), wasMemberReplaced);
     rewind(backup);
     term = RESTORED_TERM - 1;
+    firstIndex = RESTORED_INDEX - backup.entries();
   }
 
-  /** As {@link #restore}, but the terms go on, so that no client can tell by them. */
+  /**
+   * As {@link #restore}, but the terms and Raft indexes go on, so that no client can tell by them.
+   */
   public void rewind(Backup backup) {
     members.forEach(SimulatedMember::kill);
     log.subList(backup.entries(), log.size()).clear();

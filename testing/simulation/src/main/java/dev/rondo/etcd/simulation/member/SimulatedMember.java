@@ -370,6 +370,7 @@ public final class SimulatedMember {
         .setVersion(setup.version())
         .setLeader(leader == null ? 0 : leader.id)
         .setRaftTerm(term)
+        .setRaftIndex(consensus.raftIndex(copy.applied()))
         .addAllErrors(consensus.alarms())
         .build();
   }

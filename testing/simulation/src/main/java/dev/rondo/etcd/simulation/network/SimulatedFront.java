@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,12 @@ public final class SimulatedFront {
   /** Offers only these members from now on. Connections and streams to others stay. */
   public void offer(List<SimulatedMember> members) {
     offered = links.stream().filter(link -> members.contains(link.member)).toList();
+  }
+
+  /** Adds a backend to the balancer, which may belong to another cluster, until the next offer. */
+  public void addBackend(NetworkLink link) {
+    loop.note("the balancer also leads to", link.member);
+    offered = Stream.concat(offered.stream(), Stream.of(link)).toList();
   }
 
   /** Has a balancer take the members in turn, as it does for its only client. */

@@ -1,0 +1,56 @@
+package dev.rondo.etcd.balancer.call;
+
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+
+/**
+ * Goes through the connected members that can check a response, one at a time. Not thread-safe,
+ * because the caller asks the next member only after the previous one has answered.
+ */
+final class OtherMembers {
+  /**
+   * How many requests go to an L7 load balancer, which chooses the member itself. If it chooses at
+   * random among three members, it misses a given member less than once in a hundred times.
+   */
+  private static final int REQUESTS_AT_BALANCER = 12;
+
+  private final CallContext context;
+  private final long responder;
+  private final Map<MemberKey, Integer> requests = new HashMap<>();
+
+  /**
+   * Creates a list that leaves out one member.
+   *
+   * @param responder the ID of the member whose response is being checked
+   */
+  OtherMembers(CallContext context, long responder) {
+    this.context = context;
+    this.responder = responder;
+  }
+
+  /**
+   * Returns a copy of {@code calls} that goes to the next member, or empty if none is left. Behind
+   * an L7 load balancer, any member may answer, so the caller must look at the response header.
+   *
+   * @param isWanted tests the member ID
+   */
+  Optional<Calls> next(Calls calls, LongPredicate isWanted) {
+    for (MemberKey member : context.channel().members()) {
+      long id = member.memberId();
+      boolean isAnyMember = id == 0;
+      if ((isAnyMember || (id != responder && isWanted.test(id)))
+          && requests.merge(member, 1, Integer::sum) <= (isAnyMember ? REQUESTS_AT_BALANCER : 1)) {
+        try {
+          return Optional.of(calls.at(member));
+        } catch (IllegalArgumentException removed) {
+          continue; // the endpoint has just left the list
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}
