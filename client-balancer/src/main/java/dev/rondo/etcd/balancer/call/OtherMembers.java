@@ -47,7 +47,7 @@ final class OtherMembers {
         try {
           return Optional.of(calls.at(member));
         } catch (IllegalArgumentException removed) {
-          continue; // the endpoint has just left the list
+          // The endpoint has just left the list, so try the next member.
         }
       }
     }
