@@ -180,9 +180,9 @@ class FollowMembersTest {
       await().until(() -> !failures().isEmpty());
 
       assertThat(failures())
-          .containsExactly(
-              "a member of another cluster answered (cluster ID dead instead of c1);"
-                  + " check where the endpoints lead");
+          .singleElement()
+          .asString()
+          .contains("a member of another cluster (dead) has answered");
       assertThat(endpoints(connection)).containsExactly(seed.endpoint());
       list(seed, CLUSTER, member(other.endpoint()));
       awaitEndpoints(connection, other.endpoint());

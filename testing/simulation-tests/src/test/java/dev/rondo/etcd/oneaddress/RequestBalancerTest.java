@@ -327,9 +327,6 @@ class RequestBalancerTest {
     cluster.consensus().memberWasReplaced();
     cluster.restore(cluster.consensus().backup());
 
-    kv.get("key"); // its response has the new ID
-    cluster.advance(ofSeconds(1));
-
     assertThatThrownBy(() -> kv.get("key")).hasMessageContaining("allowNewCluster");
   }
 
@@ -348,7 +345,7 @@ class RequestBalancerTest {
   }
 
   @Test
-  void aCacheStaysInReloadingDuringAClusterIdMismatch() {
+  void aCacheStaysDisconnectedDuringAClusterIdMismatch() {
     KeyCache cache = kv.cache(KeyRange.all());
     cluster.consensus().memberWasReplaced();
 
@@ -358,6 +355,6 @@ class RequestBalancerTest {
     assertThat(status().lastFailure())
         .map(EndpointFailure::code)
         .contains(Code.CLUSTER_ID_MISMATCH);
-    assertThat(cache.state()).isEqualTo(CacheState.RELOADING);
+    assertThat(cache.state()).isEqualTo(CacheState.DISCONNECTED);
   }
 }
