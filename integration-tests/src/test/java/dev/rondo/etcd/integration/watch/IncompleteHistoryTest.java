@@ -18,6 +18,7 @@ import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.RequestCounter;
@@ -195,7 +196,7 @@ class IncompleteHistoryTest {
               if (keys.isEmpty()) {
                 compactAt(deleted);
               }
-              batch.forEachChange(change -> keys.add(change.key().utf8()));
+              batch.events().forEach(event -> keys.add(((WatchEvent.Change) event).key().utf8()));
             });
 
     await().until(() -> keys.contains("later") || watch.end().isPresent());
