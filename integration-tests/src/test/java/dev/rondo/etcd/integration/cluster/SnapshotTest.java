@@ -16,6 +16,8 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import dev.rondo.etcd.cluster.maintenance.Snapshot;
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.WireMember;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -23,6 +25,8 @@ import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.wire.AlarmRequest;
+import dev.rondo.etcd.wire.AlarmType;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.support.Util;
 import io.grpc.CallOptions;
@@ -238,6 +242,47 @@ class SnapshotTest {
 
       assertThat(snapshot.revision()).isEqualTo(written);
       assertThat(snapshot.mayBeOld()).isFalse();
+    }
+  }
+
+  @Test
+  void aCorruptAlarmDoesNotHideTheQuorum() {
+    try (EtcdCluster etcd = backend.cluster().start();
+        WireMember wire = WireMember.of(etcd.member(0).endpoint())) {
+      var unused =
+          wire.maintenance()
+              .alarm(
+                  AlarmRequest.newBuilder()
+                      .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                      .setAlarm(AlarmType.CORRUPT)
+                      .setMemberID(etcd.member(0).id())
+                      .build());
+      try (Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+        await().until(() -> !client.maintenance().knownAlarms().isEmpty());
+
+        Snapshot snapshot =
+            client
+                .maintenance()
+                .snapshot(Endpoint.parse(etcd.member(0).endpoint()), folder.resolve("backup.db"));
+
+        assertThat(snapshot.mayBeOld()).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void aClientThatHasLoggedInCanRescueTheDataWithoutAQuorum() {
+    try (EtcdCluster etcd = Guarded.unguarded(backend.cluster().members(3));
+        Etcd root = Guarded.guard(etcd).root()) {
+      EtcdMember alone = etcd.leader();
+      Endpoint endpoint = Endpoint.parse(alone.endpoint());
+      Path file = folder.resolve("backup.db");
+      List<EtcdMember> others = etcd.followers();
+      assertThat(root.maintenance().snapshot(endpoint, file).mayBeOld()).isFalse();
+
+      others.forEach(EtcdMember::kill);
+
+      assertThat(root.maintenance().snapshot(endpoint, file).mayBeOld()).isTrue();
     }
   }
 
