@@ -43,11 +43,12 @@ public final class CallSettings {
   private final Duration timeout;
   private final @Nullable WholeOperation whole; // null unless calls are steps of an operation
   private final boolean idempotent;
-  private final boolean exactlyOnce;
+  private final @Nullable Boolean exactlyOnce; // null if the application has made no choice
   private final boolean batching;
   private final boolean waitForReady;
   private final boolean background;
   private final boolean dropIn;
+  private final boolean queueUpdate;
   private final @Nullable Object parent;
   private final @Nullable Executor executor;
 
@@ -60,6 +61,7 @@ public final class CallSettings {
     this.waitForReady = builder.waitForReady;
     this.background = builder.background;
     this.dropIn = builder.dropIn;
+    this.queueUpdate = builder.queueUpdate;
     this.parent = builder.parent;
     this.executor = builder.executor;
   }
@@ -86,6 +88,7 @@ public final class CallSettings {
     builder.waitForReady = waitForReady;
     builder.background = background;
     builder.dropIn = dropIn;
+    builder.queueUpdate = queueUpdate;
     builder.parent = parent;
     builder.executor = executor;
     changes.accept(builder);
@@ -103,11 +106,35 @@ public final class CallSettings {
   }
 
   /**
-   * Returns whether puts, deletes and transactions are retried in a way that applies each of them
-   * at most once. See {@link Builder#exactlyOnce}.
+   * Returns whether {@link Builder#exactlyOnce} has been set to true. If it has not been set at
+   * all, this method returns false, although writes are exactly-once behind a proxy.
    */
   public boolean isExactlyOnce() {
-    return exactlyOnce;
+    return Boolean.TRUE.equals(exactlyOnce);
+  }
+
+  /**
+   * Returns whether writes are exactly-once if, and only if, the client recognizes an L7 proxy.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public boolean needsSlotBehindProxy() {
+    return exactlyOnce == null && !idempotent && !queueUpdate;
+  }
+
+  /**
+   * Returns whether writes only add or remove a contender's key in the queue of a lock or a leader
+   * election. The contender copes with a proxy that repeats such a write, and does not pass the
+   * results of the write's gets on to the application.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public boolean isQueueUpdate() {
+    return queueUpdate;
   }
 
   /**
@@ -197,7 +224,7 @@ public final class CallSettings {
         + DurationText.of(timeout)
         + ", idempotent="
         + idempotent
-        + (exactlyOnce ? ", exactlyOnce" : "")
+        + (exactlyOnce == null ? "" : exactlyOnce ? ", exactlyOnce" : ", exactlyOnce=false")
         + (batching ? ", batching" : "")
         + (background ? ", background" : "")
         + ", waitForReady="
@@ -210,11 +237,12 @@ public final class CallSettings {
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable WholeOperation whole;
     private boolean idempotent;
-    private boolean exactlyOnce;
+    private @Nullable Boolean exactlyOnce;
     private boolean batching;
     private boolean waitForReady = true;
     private boolean background;
     private boolean dropIn;
+    private boolean queueUpdate;
     private @Nullable Object parent;
     private @Nullable Executor executor;
 
@@ -255,8 +283,12 @@ public final class CallSettings {
     /**
      * Sets whether the client retries puts, deletes and transactions just as it retries reads,
      * while making sure that etcd applies each of them at most once. The guarantee also holds
-     * behind a proxy that retries requests. The default is false. For puts, deletes and
-     * transactions, this setting takes precedence over {@link #idempotent}.
+     * behind a proxy that retries requests. For puts, deletes and transactions, true takes
+     * precedence over {@link #idempotent}.
+     *
+     * <p>By default, writes are exactly-once only behind an L7 proxy that the client recognizes by
+     * its {@code server} response header, such as nginx or Envoy, and only if they are not {@link
+     * #idempotent}. Set false to send plain writes through a proxy that never retries requests.
      *
      * <p>Each exactly-once write also updates a <i>slot</i> in the same transaction. A slot is a
      * small helper key that belongs to the connection, and tells a retry whether an earlier attempt
@@ -265,6 +297,30 @@ public final class CallSettings {
      */
     public Builder exactlyOnce(boolean exactlyOnce) {
       this.exactlyOnce = exactlyOnce;
+      return this;
+    }
+
+    /**
+     * Copies the setting {@link #exactlyOnce} from {@code other}, even if it is unset there.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public Builder exactlyOnceAsIn(CallSettings other) {
+      this.exactlyOnce = other.exactlyOnce;
+      return this;
+    }
+
+    /**
+     * See {@link CallSettings#isQueueUpdate}.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public Builder queueUpdate(boolean queueUpdate) {
+      this.queueUpdate = queueUpdate;
       return this;
     }
 

@@ -359,7 +359,8 @@ public final class ConnectionBuilder<T> {
   /**
    * Enables {@link CallSettings.Builder#exactlyOnce exactlyOnce} by default for all puts, deletes
    * and transactions. The client can then retry these writes after a failure, and etcd still
-   * applies each of them at most once.
+   * applies each of them at most once. Without this call, writes are exactly-once only behind an L7
+   * proxy that the client recognizes.
    */
   public ConnectionBuilder<T> exactlyOnce() {
     return calls(call -> call.exactlyOnce(true));

@@ -266,7 +266,8 @@ final class Contender<H extends HeldLock> {
     }
     QueueMirror shared = onlyIfFree ? null : openMirror();
     CompletableFuture<TxnResult> joining =
-        kv().txn(
+        kv().with(settings -> settings.queueUpdate(true))
+            .txn(
                 Txn.when(conditions.toArray(Compare[]::new))
                     .then(
                         Op.get(

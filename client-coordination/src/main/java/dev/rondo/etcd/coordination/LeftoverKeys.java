@@ -77,7 +77,7 @@ final class LeftoverKeys {
     this.kv =
         KvClient.over(connection)
             .async()
-            .with(settings -> settings.executor(tasks).background(true));
+            .with(settings -> settings.executor(tasks).background(true).queueUpdate(true));
     this.leases =
         LeaseClient.over(connection)
             .async()

@@ -164,7 +164,7 @@ record Recipes(
             call ->
                 call.timeout(settings.timeout())
                     .waitForReady(settings.isWaitForReady())
-                    .exactlyOnce(settings.isExactlyOnce()));
+                    .exactlyOnceAsIn(settings));
     return new Recipes(
         connection, changed, own, tasks, changed.executor(), sessions, mirrors, holderName, prefix);
   }

@@ -47,16 +47,13 @@ public final class AmbiguousErrors {
    *
    * <p>Before etcd 3.7, only the member that answers the request checks the gets of a transaction,
    * unless they are in a nested transaction. If that member rejects a get, all other members still
-   * apply the writes.
+   * apply the writes. The client prevents that if it has credentials. But it cannot know that a
+   * proxy or a gRPC interceptor authenticates on its behalf.
    */
   public static boolean mayBeAboutGet(Code code, Object request) {
-    return switch (code) {
-      case COMPACTED, FUTURE_REVISION ->
-          request instanceof TxnRequest txn && gets(txn).anyMatch(get -> get.getRevision() != 0);
-      case PERMISSION_DENIED ->
-          request instanceof TxnRequest txn && gets(txn).anyMatch(get -> !isCompared(get, txn));
-      default -> false;
-    };
+    return code == Code.PERMISSION_DENIED
+        && request instanceof TxnRequest txn
+        && gets(txn).anyMatch(get -> !isCompared(get, txn));
   }
 
   /**
@@ -64,7 +61,7 @@ public final class AmbiguousErrors {
    * comparison needs the same permission as a get, and all members check comparisons. So if that
    * permission is missing, no member applies the transaction.
    */
-  private static boolean isCompared(RangeRequest get, TxnRequest txn) {
+  public static boolean isCompared(RangeRequest get, TxnRequest txn) {
     return txn.getCompareList().stream()
         .anyMatch(
             compare ->
@@ -72,7 +69,8 @@ public final class AmbiguousErrors {
                     && compare.getRangeEnd().equals(get.getRangeEnd()));
   }
 
-  private static Stream<RangeRequest> gets(TxnRequest txn) {
+  /** Returns the gets in both branches of a transaction, except for nested gets. */
+  public static Stream<RangeRequest> gets(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
         .filter(RequestOp::hasRequestRange)
         .map(RequestOp::getRequestRange);

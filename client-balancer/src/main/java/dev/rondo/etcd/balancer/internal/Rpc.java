@@ -98,7 +98,7 @@ public record Rpc<Q, R>(
     OVERLAPPING_ATTEMPTS,
     /**
      * The request must not pass through an L7 proxy, which might repeat it. If the picker chooses a
-     * connection through such a proxy, the call fails with {@code FAILED_PRECONDITION} instead.
+     * connection through such a proxy, the call fails unsent, with {@code CANCELLED}.
      */
     DIRECT_ONLY
   }

@@ -60,7 +60,7 @@ public final class EndpointConnection {
           "the gRPC channel was shut down before the call completed");
 
   private static final Status NOT_THROUGH_PROXY =
-      Status.FAILED_PRECONDITION.withDescription(
+      Status.CANCELLED.withDescription(
           "the write was not sent, because the client has just connected through a proxy that may"
               + " repeat it. Send the write again");
 

@@ -23,6 +23,8 @@ record BatchKind(
     List<Compare> guards,
     Duration timeout,
     boolean isExactlyOnce,
+    boolean needsSlotBehindProxy,
+    boolean mayNeedSlot,
     boolean isIdempotent,
     boolean isWaitForReady,
     boolean isDropIn) {
@@ -35,6 +37,8 @@ record BatchKind(
         isWrite ? sender.guards().compares() : List.of(),
         settings.timeout(),
         isWrite && settings.isExactlyOnce(),
+        isWrite && settings.needsSlotBehindProxy(),
+        isWrite && WriteSender.mayNeedSlot(sender.calls()),
         isWrite && settings.isIdempotent() && !settings.isExactlyOnce(),
         settings.isWaitForReady(),
         settings.isDropIn());
@@ -53,6 +57,6 @@ record BatchKind(
    * exactly-once slot.
    */
   int reservedOperations() {
-    return guards.size() + (isExactlyOnce ? 1 : 0);
+    return guards.size() + (mayNeedSlot ? 1 : 0);
   }
 }

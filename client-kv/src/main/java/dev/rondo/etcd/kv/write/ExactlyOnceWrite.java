@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.AmbiguousErrors;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotState;
@@ -43,7 +44,7 @@ final class ExactlyOnceWrite {
   private final SlotGap gap;
   private final TxnRequest txn; // the original, with the slots excluded from its deletes
   private final SlotPool pool;
-  private final int maxSize;
+  private final Calls calls;
   private final int epoch; // changes when etcd is restored from a backup
 
   /**
@@ -62,7 +63,7 @@ final class ExactlyOnceWrite {
     this.txn = gap.cut(original);
     this.pool = SlotPool.of(sender.calls());
     this.epoch = sender.calls().history().latest().epoch();
-    this.maxSize = sender.calls().writeSettings().maxTxnOps();
+    this.calls = sender.calls();
     this.id = sender.calls().scheduler().uniqueId() ^ checksum(original);
   }
 
@@ -94,7 +95,8 @@ final class ExactlyOnceWrite {
 
   private void prepare(WriteSlot acquired) {
     WriteSlot slot = acquired.forWrite(id);
-    GuardedTxn guarded = slot.guard(txn, guards, maxSize);
+    GuardedTxn guarded = slot.guard(txn, guards, calls);
+    int maxSize = calls.writeSettings().maxTxnOps();
     int size = GuardedTxn.size(guarded.request());
     if (size > maxSize) {
       notApplied(
@@ -105,14 +107,15 @@ final class ExactlyOnceWrite {
                   + size
                   + " operations, but maxTxnOps is "
                   + maxSize
-                  + ". Split it, or send it without exactlyOnce"));
+                  + ". Split it, or "
+                  + optOut()));
     } else if (caller.isDone() || pool.isClosed()) {
       notApplied(slot, clientClosed());
     } else if (slot.revision() == 0) {
       create(slot);
     } else {
       caller.then(
-          new NestedOperations(txn, guarded.form()).check(caller),
+          new NestedOperations(txn, guarded).check(caller),
           allowed -> send(slot, guarded),
           failure -> notApplied(slot, caller.notApplied("", failure)));
     }
@@ -148,11 +151,26 @@ final class ExactlyOnceWrite {
       prepare(pool.replaceLost(slot));
       return;
     }
-    String about =
-        hasCode(failure, Code.PERMISSION_DENIED)
-            ? "exactlyOnce needs permission for its helper keys under the slotPrefix: "
-            : "";
+    String about = hasCode(failure, Code.PERMISSION_DENIED) ? missingPermission() : "";
     notApplied(slot, caller.notApplied(about, failure));
+  }
+
+  /** Returns the start of a message that ends with the command that grants the permission. */
+  private String missingPermission() {
+    String needs = "exactlyOnce needs permission for its helper keys under the slotPrefix";
+    return calls.settings().isExactlyOnce()
+        ? needs + ": "
+        : "writes are exactly-once behind a proxy, which may repeat them, and %s. Grant that permission, or %s: "
+            .formatted(needs, optOut());
+  }
+
+  /** Returns the advice on how to send this write without a slot. */
+  private String optOut() {
+    if (calls.settings().isExactlyOnce()) {
+      return "send it without exactlyOnce";
+    }
+    return "turn off the proxy's retries and set "
+        + (calls.settings().isDropIn() ? "-Drondo.jetcd.exactlyOnce=false" : "exactlyOnce(false)");
   }
 
   private void send(WriteSlot slot, GuardedTxn guarded) {
@@ -160,7 +178,7 @@ final class ExactlyOnceWrite {
         caller.send(
             step ->
                 step.call(
-                    WriteSlot.rpc(operation),
+                    guarded.examined(WriteSlot.rpc(operation)),
                     guarded.request(),
                     response -> nextStep(slot, guarded, response))),
         Runnable::run,
@@ -178,8 +196,7 @@ final class ExactlyOnceWrite {
       return () -> {
         pool.release(slot.at(response.getHeader().getRevision()));
         caller.succeedAfter(
-            new NestedOperations(txn, guarded.form())
-                .invalidate(caller, applied.get().getSucceeded()),
+            new NestedOperations(txn, guarded).invalidate(caller, applied.get().getSucceeded()),
             () -> gap.join(original, applied.get()));
       };
     }
@@ -204,7 +221,7 @@ final class ExactlyOnceWrite {
       giveUp(slot, failure);
     } else if (last.code() == Code.SLOT_LOST) {
       slotLost(slot, last);
-    } else if (AmbiguousErrors.mayBeAboutGet(last.code(), guarded.request())) {
+    } else if (AmbiguousErrors.mayBeAboutGet(last.code(), guarded.gets().examined())) {
       pool.discard(slot); // the members may have diverged, and the slot with them
       failAsUnknown(last);
     } else if (caller.nanosLeft() <= 0 || isFromOtherData(last)) {
@@ -337,11 +354,8 @@ final class ExactlyOnceWrite {
     pool.release(slot);
     if (hasCode(failure, Code.NO_SPACE) && !hasPut(txn) && !caller.isDone()) {
       pool.warnOfPlainDeletes();
-      caller.then(
-          caller.send(
-              step -> new WriteSender(step, guards).sendDeletesWhenOutOfSpace(operation, original)),
-          response -> caller.succeed(() -> response),
-          caller::fail);
+      caller.finishWith(
+          step -> new WriteSender(step, guards).sendDeletesWhenOutOfSpace(operation, original));
     } else {
       caller.fail(failure);
     }

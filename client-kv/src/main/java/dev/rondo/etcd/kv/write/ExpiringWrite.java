@@ -14,7 +14,6 @@ import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
 import dev.rondo.etcd.wire.RequestOp;
-import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
@@ -65,16 +64,8 @@ public final class ExpiringWrite {
         Rpcs.Kv.PUT.operation(),
         TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put)).build(),
         leases,
-        step -> step.put(put, ExpiringWrite::asTxn),
+        step -> step.put(put, TxnResults::of),
         response -> result.apply(TxnResults.put(response, 0)));
-  }
-
-  private static TxnResponse asTxn(PutResponse put) {
-    return TxnResponse.newBuilder()
-        .setHeader(put.getHeader())
-        .setSucceeded(true)
-        .addResponses(ResponseOp.newBuilder().setResponsePut(put))
-        .build();
   }
 
   /** Grants the leases for a transaction's puts, and then sends the transaction. */

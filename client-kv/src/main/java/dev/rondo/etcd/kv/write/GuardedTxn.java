@@ -1,6 +1,8 @@
 package dev.rondo.etcd.kv.write;
 
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -20,13 +22,17 @@ import java.util.Optional;
  * <p>The merged form is preferred because it nests fewer operations, and {@link NestedOperations}
  * may need extra requests. However, in the merged form the two branches share etcd's limit on the
  * number of operations, so large transactions use the wrapped form.
+ *
+ * @param gets the transaction with the guards, and with the changes that its gets need
  */
-record GuardedTxn(TxnRequest request, GuardForm form) {
+record GuardedTxn(CheckedGets gets, GuardForm form) {
   /**
-   * How the guards were added. {@code FLAT} is for a transaction without comparisons, which needs
-   * no nesting. {@link GuardedTxn} describes the other two forms.
+   * How the guards were added. {@code NONE} means that there are no guards. {@code FLAT} is for a
+   * transaction without comparisons, which needs no nesting. {@link GuardedTxn} describes the other
+   * two forms.
    */
   enum GuardForm {
+    NONE,
     FLAT,
     MERGED,
     WRAPPED
@@ -36,25 +42,38 @@ record GuardedTxn(TxnRequest request, GuardForm form) {
    * Adds guards to a transaction.
    *
    * @param onRefusal the operations to run instead of either branch if a guard does not hold
-   * @param maxSize etcd's limit on the number of operations in a transaction
    */
   static GuardedTxn of(
-      List<Compare> guards, TxnRequest txn, List<RequestOp> onRefusal, int maxSize) {
+      List<Compare> guards, TxnRequest txn, List<RequestOp> onRefusal, Calls calls) {
+    if (guards.isEmpty()) {
+      return new GuardedTxn(CheckedGets.of(txn, calls), GuardForm.NONE);
+    }
     if (txn.getCompareCount() == 0) {
-      return new GuardedTxn(when(guards, txn.getSuccessList(), onRefusal).build(), GuardForm.FLAT);
+      TxnRequest flat = when(guards, txn.getSuccessList(), onRefusal).build();
+      return new GuardedTxn(CheckedGets.of(flat, calls), GuardForm.FLAT);
     }
     RequestOp otherwise = nested(when(guards, txn.getFailureList(), onRefusal).build());
     TxnRequest merged =
         when(guards, txn.getSuccessList(), List.of(otherwise))
             .addAllCompare(txn.getCompareList())
             .build();
-    if (size(merged) > maxSize) {
+    if (size(merged) > calls.writeSettings().maxTxnOps()) {
       TxnRequest wrapped = when(guards, List.of(nested(txn)), onRefusal).build();
       if (size(wrapped) < size(merged)) {
-        return new GuardedTxn(wrapped, GuardForm.WRAPPED);
+        return new GuardedTxn(CheckedGets.of(wrapped, calls), GuardForm.WRAPPED);
       }
     }
-    return new GuardedTxn(merged, GuardForm.MERGED);
+    return new GuardedTxn(CheckedGets.of(merged, calls), GuardForm.MERGED);
+  }
+
+  /** Returns the transaction to send. */
+  TxnRequest request() {
+    return gets.request();
+  }
+
+  /** Returns a copy of {@code rpc} for sending {@link #request}. */
+  Rpc<TxnRequest, TxnResponse> examined(Rpc<TxnRequest, TxnResponse> rpc) {
+    return rpc.examinedAs(request -> gets.examined());
   }
 
   private static TxnRequest.Builder when(
@@ -94,8 +113,9 @@ record GuardedTxn(TxnRequest request, GuardForm form) {
    * Converts the response to the guarded transaction into the response that etcd would have sent
    * for the original transaction. Returns empty if a guard did not hold.
    */
-  Optional<TxnResponse> withoutGuards(TxnResponse response) {
-    if (response.getSucceeded()) {
+  Optional<TxnResponse> withoutGuards(TxnResponse received) {
+    TxnResponse response = gets.unnest(received);
+    if (response.getSucceeded() || form == GuardForm.NONE) {
       return Optional.of(form == GuardForm.WRAPPED ? nestedIn(response) : response);
     }
     return Optional.of(lastCheck(response))

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Carries out a guarded write that is not exactly-once, but needs extra requests before or after
- * the write because of its {@link NestedOperations}.
+ * Carries out a write that is not exactly-once, but needs extra requests before or after the write
+ * because of its {@link NestedOperations}.
  */
 record GuardedWrite(
     WriteOperation<?> caller,

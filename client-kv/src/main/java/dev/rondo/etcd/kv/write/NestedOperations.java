@@ -16,16 +16,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Works around two problems that arise when guards or slots move the application's operations into
- * a nested transaction. Older etcd versions check neither permissions nor the storage quota for
- * nested operations, so {@link #check} runs those checks before the write. And {@code etcd
- * grpc-proxy} keeps the old values of nested writes in its cache, so {@code invalidate} evicts them
- * after the write.
+ * Works around two problems that arise when guards, slots or {@link CheckedGets} move the
+ * application's operations into a nested transaction. Older etcd versions check neither permissions
+ * nor the storage quota for nested operations, so {@link #check} runs those checks before the
+ * write. And {@code etcd grpc-proxy} keeps the old values of nested writes in its cache, so {@code
+ * invalidate} evicts them after the write.
  *
  * @param txn the transaction before the guards were added
- * @param form the form in which the guarded transaction is sent
+ * @param guarded the transaction that is sent
  */
-record NestedOperations(TxnRequest txn, GuardForm form) {
+record NestedOperations(TxnRequest txn, GuardedTxn guarded) {
   private static final CompletableFuture<Boolean> NOTHING = CompletableFuture.completedFuture(true);
 
   /** A read or write of a key or range, which is what etcd checks for each operation. */
@@ -61,12 +61,19 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
 
   /** Returns the lists of operations that etcd does not check in the guarded transaction. */
   private List<List<RequestOp>> unchecked() {
-    if (form == GuardForm.WRAPPED) {
+    List<List<RequestOp>> gets = guarded.gets().needPermissionCheck();
+    return gets.isEmpty()
+        ? nestedByGuards()
+        : Stream.concat(nestedByGuards().stream(), gets.stream()).toList();
+  }
+
+  private List<List<RequestOp>> nestedByGuards() {
+    if (guarded.form() == GuardForm.WRAPPED) {
       return Stream.of(comparedKeys(), txn.getSuccessList(), txn.getFailureList())
           .filter(ops -> !ops.isEmpty())
           .toList();
     }
-    if (txn.getFailureCount() == 0) {
+    if (guarded.form() == GuardForm.NONE || txn.getFailureCount() == 0) {
       return List.of();
     }
     Set<KeyAccess> checked = new HashSet<>();
@@ -139,7 +146,8 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
    * nested, and whose keys the outer transaction does not compare.
    */
   private List<RequestOp> uncompared(boolean succeeded) {
-    if (form == GuardForm.FLAT || (form == GuardForm.MERGED && succeeded)) {
+    GuardForm form = guarded.form();
+    if (form != GuardForm.WRAPPED && (form != GuardForm.MERGED || succeeded)) {
       return List.of();
     }
     List<RequestOp> branch = succeeded ? txn.getSuccessList() : txn.getFailureList();

@@ -49,4 +49,18 @@ public final class TxnResults {
         ? outer
         : outer.toBuilder().setRevision(inner.getRevision()).build();
   }
+
+  /** Returns the response that a transaction with only this put would have had. */
+  static TxnResponse of(PutResponse put) {
+    return of(put.getHeader(), ResponseOp.newBuilder().setResponsePut(put));
+  }
+
+  /** Returns the response that a transaction with only this delete would have had. */
+  static TxnResponse of(DeleteRangeResponse delete) {
+    return of(delete.getHeader(), ResponseOp.newBuilder().setResponseDeleteRange(delete));
+  }
+
+  private static TxnResponse of(ResponseHeader header, ResponseOp.Builder only) {
+    return TxnResponse.newBuilder().setHeader(header).setSucceeded(true).addResponses(only).build();
+  }
 }

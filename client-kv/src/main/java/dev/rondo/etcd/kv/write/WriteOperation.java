@@ -78,6 +78,11 @@ final class WriteOperation<T> extends OperationFuture<T> {
     return step(step);
   }
 
+  /** Like {@link #send}, for a step whose response or failure is that of the whole write. */
+  void finishWith(Function<Calls, CompletableFuture<TxnResponse>> call) {
+    then(send(call), response -> succeed(() -> response), this::fail);
+  }
+
   /** Cancels the step that can apply the write, and returns whether its request has been sent. */
   @Override
   public boolean wasSent() {
@@ -191,7 +196,7 @@ final class WriteOperation<T> extends OperationFuture<T> {
   private EtcdException unknown(
       Code code, EtcdException.Call call, String detail, @Nullable Throwable cause) {
     var advice =
-        calls.settings().isExactlyOnce()
+        WriteSender.needsSlot(calls)
             ? Advice.UnknownOutcome.EXACTLY_ONCE_WRITE
             : Advice.UnknownOutcome.PLAIN_WRITE;
     String reason = advice.addTo(detail, code);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.write;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -104,13 +105,13 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
    * Makes {@code txn} exactly-once: adds the comparison of the slot to the guards, and a put of the
    * mark to each branch that can run.
    */
-  GuardedTxn guard(TxnRequest txn, Guards guards, int maxSize) {
+  GuardedTxn guard(TxnRequest txn, Guards guards, Calls calls) {
     TxnRequest.Builder marked = txn.toBuilder().addSuccess(put(mark(SlotState.THEN)));
     if (txn.getCompareCount() > 0) {
       marked.addFailure(put(mark(SlotState.ELSE)));
     }
     return GuardedTxn.of(
-        guards.and(List.of(isUnchanged())).compares(), marked.build(), List.of(get()), maxSize);
+        guards.and(List.of(isUnchanged())).compares(), marked.build(), List.of(get()), calls);
   }
 
   /**

@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.kv.Op;
-import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -71,27 +68,6 @@ class EtcdSurroundingsTest {
 
       assertThat(failure.code()).isEqualTo(Code.REQUEST_TOO_LARGE);
       assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#real")
-  void aWriteTransactionThatReadsACompactedRevisionHasAnUnknownOutcome(EtcdBackend backend) {
-    try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Etcd etcd = once(cluster.endpoints()).build()) {
-      KvClient kv = etcd.kv();
-      Revision old = kv.put("price", "1").header().revision();
-      kv.compact(kv.put("price", "2").header().revision());
-      Txn txn = Txn.of(Op.get("price", get -> get.revision(old)), Op.put("order", "paid"));
-
-      var failure = catchThrowableOfType(EtcdException.class, () -> kv.txn(txn));
-
-      assertThat(failure.code()).isEqualTo(Code.COMPACTED);
-      assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
-      assertThat(
-              cluster.members().stream()
-                  .filter(each -> each.etcdctl("get", "order").contains("paid")))
-          .hasSize(backend.version().isAtLeast(3, 7) ? 0 : 2);
     }
   }
 

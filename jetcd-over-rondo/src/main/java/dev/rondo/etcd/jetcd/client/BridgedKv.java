@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.jetcd.call.WatchBarrier;
+import dev.rondo.etcd.kv.write.WriteSender;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Txn;
@@ -13,7 +14,6 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.kv.CompactResponse;
 import io.etcd.jetcd.kv.DeleteResponse;
@@ -27,17 +27,17 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.TxnOption;
 import io.etcd.jetcd.support.Requests;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Implements jetcd's {@link KV} client.
  *
  * <p>Ordinary calls send and receive jetcd's protobuf messages directly. They therefore need no
  * conversion, and bypass the checks with which Rondo's {@code KvClient} would reject some requests.
- * With batching or exactly-once writes enabled, the affected calls go through {@link ConvertedKv}.
+ * Batched calls, exactly-once writes and transactions that write go through {@link ConvertedKv}.
  */
 final class BridgedKv implements KV {
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> GET =
@@ -60,11 +60,6 @@ final class BridgedKv implements KV {
           dev.rondo.etcd.wire.DeleteRangeRequest.parser(),
           Rpcs.Kv.DELETE.withMessages(
               KVGrpc.getDeleteRangeMethod(), response -> Messages.toWire(response.getHeader())));
-  private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> TXN =
-      Messages.examined(
-          dev.rondo.etcd.wire.TxnRequest.parser(),
-          Rpcs.Kv.TXN.withMessages(
-              KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> READ_TXN =
       Messages.examined(
           dev.rondo.etcd.wire.TxnRequest.parser(),
@@ -82,8 +77,7 @@ final class BridgedKv implements KV {
   private final JetcdCalls idempotent;
   private final ConvertedKv converted;
   private final ConvertedKv convertedIdempotent;
-  private final boolean convertsGets;
-  private final boolean convertsWrites;
+  private final boolean isBatching;
   private final ByteSequence namespace;
 
   BridgedKv(JetcdCalls unheld, WatchBarrier barrier, ByteSequence namespace) {
@@ -93,13 +87,16 @@ final class BridgedKv implements KV {
     AtomicBoolean hasWarned = new AtomicBoolean();
     this.converted = new ConvertedKv(calls, hasWarned);
     this.convertedIdempotent = new ConvertedKv(idempotent, hasWarned);
-    this.convertsGets = calls.direct().settings().isBatching();
-    this.convertsWrites = convertsGets || calls.direct().settings().isExactlyOnce();
+    this.isBatching = calls.direct().settings().isBatching();
     this.namespace = namespace;
   }
 
   private JetcdCalls writes(boolean isAutoRetry) {
     return isAutoRetry ? idempotent : calls;
+  }
+
+  private boolean isConverted(JetcdCalls writes) {
+    return isBatching || WriteSender.mayNeedSlot(writes.direct());
   }
 
   private ConvertedKv converted(boolean isAutoRetry) {
@@ -119,7 +116,7 @@ final class BridgedKv implements KV {
     if (option.isSerializable()) {
       return localReads.call(LOCAL_GET, get, result);
     }
-    return convertsGets && get.getRangeEnd().isEmpty()
+    return isBatching && get.getRangeEnd().isEmpty()
         ? converted.get(get, result)
         : calls.call(GET, get, result);
   }
@@ -135,9 +132,10 @@ final class BridgedKv implements KV {
     PutRequest put = Requests.mapPutRequest(key, value, option, namespace);
     Function<io.etcd.jetcd.api.PutResponse, PutResponse> result =
         response -> new PutResponse(response, namespace);
-    return convertsWrites
+    JetcdCalls writes = writes(option.isAutoRetry());
+    return isConverted(writes)
         ? converted(option.isAutoRetry()).put(put, result)
-        : writes(option.isAutoRetry()).call(PUT, put, result);
+        : writes.call(WriteSender.withoutSlot(PUT, writes.direct()), put, result);
   }
 
   @Override
@@ -150,9 +148,10 @@ final class BridgedKv implements KV {
     DeleteRangeRequest delete = Requests.mapDeleteRequest(key, option, namespace);
     Function<io.etcd.jetcd.api.DeleteRangeResponse, DeleteResponse> result =
         response -> new DeleteResponse(response, namespace);
-    return convertsWrites
+    JetcdCalls writes = writes(option.isAutoRetry());
+    return isConverted(writes)
         ? converted(option.isAutoRetry()).delete(delete, result)
-        : writes(option.isAutoRetry()).call(DELETE, delete, result);
+        : writes.call(WriteSender.withoutSlot(DELETE, writes.direct()), delete, result);
   }
 
   @Override
@@ -185,17 +184,14 @@ final class BridgedKv implements KV {
   private CompletableFuture<TxnResponse> commit(TxnRequest txn, TxnOption option) {
     Function<io.etcd.jetcd.api.TxnResponse, TxnResponse> result =
         response -> new TxnResponse(response, namespace);
-    if (hasOnlyGets(txn.getSuccessList()) && hasOnlyGets(txn.getFailureList())) {
-      return calls.call(READ_TXN, txn, result);
-    }
-    JetcdCalls writes = writes(option.isAutoRetry());
-    return convertsWrites
-        ? converted(option.isAutoRetry())
-            .txn(txn, result, () -> writes.direct().call(TXN, txn, result))
-        : writes.call(TXN, txn, result);
+    return isReadOnly(txn)
+        ? calls.call(READ_TXN, txn, result)
+        : converted(option.isAutoRetry()).txn(txn, result);
   }
 
-  private static boolean hasOnlyGets(List<RequestOp> branch) {
-    return branch.stream().allMatch(RequestOp::hasRequestRange);
+  private static boolean isReadOnly(TxnRequest txn) {
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+        .allMatch(
+            op -> op.hasRequestRange() || (op.hasRequestTxn() && isReadOnly(op.getRequestTxn())));
   }
 }

@@ -20,14 +20,14 @@ import io.etcd.jetcd.api.TxnResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Converts jetcd's key-value requests to Rondo's message classes, and sends them through Rondo's
- * {@link KvSender}. Exactly-once writes and batching work only with those classes. Thread-safe.
+ * {@link KvSender}. Exactly-once writes, batching and the protection of gets in transactions work
+ * only with those classes. Thread-safe.
  */
 final class ConvertedKv {
   private static final Logger log = LoggerFactory.getLogger(Client.class);
@@ -76,24 +76,30 @@ final class ConvertedKv {
   /**
    * Sends a transaction. An exactly-once write also updates a helper key (a slot), which may push
    * the transaction over etcd's limit on operations. jetcd's API cannot turn exactly-once off for
-   * one call, so this method then falls back to a plain write.
-   *
-   * @param plain sends the transaction without the exactly-once guarantee
+   * one call, so if the application has turned it on, this method falls back to a plain write. It
+   * does not if the write is exactly-once only because of a proxy.
    */
-  <T> CompletableFuture<T> txn(
-      TxnRequest txn, Function<TxnResponse, T> result, Supplier<CompletableFuture<T>> plain) {
+  <T> CompletableFuture<T> txn(TxnRequest txn, Function<TxnResponse, T> result) {
+    if (!calls.direct().settings().isExactlyOnce()) {
+      return calls.start(() -> send(sender, txn, result));
+    }
     return calls.start(
         () -> {
-          CompletableFuture<T> sent = send(txn, result);
+          CompletableFuture<T> sent = send(sender, txn, result);
           return Operations.chain(
-              "txn", sent, (response, failure) -> hasNoRoom(failure) ? plain.get() : sent);
+              "txn",
+              sent,
+              (response, failure) -> hasNoRoom(failure) ? send(plainSender(), txn, result) : sent);
         });
+  }
+
+  private KvSender plainSender() {
+    return new KvSender(calls.with(call -> call.exactlyOnce(false)).direct(), Guards.NONE);
   }
 
   private boolean hasNoRoom(@Nullable Throwable failure) {
     boolean isFull =
-        calls.direct().settings().isExactlyOnce()
-            && failure instanceof EtcdException known
+        failure instanceof EtcdException known
             && known.code() == Code.TOO_MANY_OPS
             && known.outcome() == WriteOutcome.NOT_APPLIED;
     if (isFull && !hasWarned.getAndSet(true)) {
@@ -104,7 +110,8 @@ final class ConvertedKv {
     return isFull;
   }
 
-  private <T> CompletableFuture<T> send(TxnRequest txn, Function<TxnResponse, T> result) {
+  private static <T> CompletableFuture<T> send(
+      KvSender sender, TxnRequest txn, Function<TxnResponse, T> result) {
     return sender.txn(
         "txn",
         Messages.as(dev.rondo.etcd.wire.TxnRequest.parser(), txn),

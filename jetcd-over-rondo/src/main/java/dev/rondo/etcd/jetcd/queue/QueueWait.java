@@ -168,7 +168,7 @@ final class QueueWait {
     // Without waitForReady, a timeout is reported to the callers, so it must be the timeout that
     // the application has configured.
     AsyncKvClient kv = context.isWaitForReady() ? context.kv() : context.kvWithTimeout();
-    send(kv, txn, this::joined, this::notJoined);
+    send(kv.with(call -> call.queueUpdate(true)), txn, this::joined, this::notJoined);
   }
 
   private void joined(TxnResult result) {

@@ -23,8 +23,9 @@ final class BridgeProperties {
 
   private BridgeProperties() {}
 
-  static boolean isExactlyOnce() {
-    return isSet(EXACTLY_ONCE);
+  /** Returns empty if the property is not set, which is not the same as false. */
+  static Optional<Boolean> exactlyOnce() {
+    return Optional.ofNullable(System.getProperty(EXACTLY_ONCE)).map(text -> isSet(EXACTLY_ONCE));
   }
 
   static boolean isBatching() {

@@ -113,9 +113,9 @@ public final class BuilderSettings {
    */
   static void calls(ClientBuilder from, CallSettings.Builder to) {
     to.waitForReady(from.waitForReady())
-        .exactlyOnce(BridgeProperties.isExactlyOnce())
         .batching(BridgeProperties.isBatching())
         .executor(from.executorService());
+    BridgeProperties.exactlyOnce().ifPresent(to::exactlyOnce);
   }
 
   private static Tls tls(ClientBuilder from, GrpcTarget target) {

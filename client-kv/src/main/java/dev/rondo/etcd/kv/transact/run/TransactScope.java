@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.range.KeyRanges;
 import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public record TransactScope(
    * writes.
    */
   int commitLimit() {
-    int slot = calls.settings().isExactlyOnce() ? SLOT_OPERATIONS : 0;
+    int slot = WriteSender.mayNeedSlot(calls) ? SLOT_OPERATIONS : 0;
     return calls.writeSettings().maxTxnOps() - guards.compares().size() - slot;
   }
 

@@ -146,9 +146,12 @@ public final class EtcdFactory {
     builder.calls(
         call ->
             call.idempotent(calls.idempotent())
-                .exactlyOnce(calls.exactlyOnce())
                 .batching(calls.batching())
                 .waitForReady(calls.waitForReady()));
+    set(
+        "calls.exactly-once",
+        calls.exactlyOnce(),
+        on -> builder.calls(call -> call.exactlyOnce(on)));
     set("calls.timeout", calls.timeout(), timeout -> builder.calls(call -> call.timeout(timeout)));
     set("slot-prefix", properties.slotPrefix(), builder::slotPrefix);
     set("user-agent", properties.userAgent(), builder::userAgent);

@@ -177,7 +177,8 @@ public record EtcdProperties(
    * @param idempotent Whether to retry a write even if it may already have been applied. The write
    *     can then be applied twice.
    * @param exactlyOnce Whether to make writes exactly-once. The client then retries a write after a
-   *     member failure, and etcd still applies it at most once.
+   *     member failure, and etcd still applies it at most once. If unset, writes are exactly-once
+   *     only behind an L7 proxy that the client recognizes, such as nginx or Envoy.
    * @param batching Whether the client may combine concurrent single-key calls into one
    *     transaction.
    * @param waitForReady Whether calls wait, instead of failing, while no endpoint is reachable.
@@ -185,7 +186,7 @@ public record EtcdProperties(
   public record CallDefaults(
       @DefaultValue("10s") Duration timeout,
       @DefaultValue("false") Boolean idempotent,
-      @DefaultValue("false") Boolean exactlyOnce,
+      @Nullable Boolean exactlyOnce,
       @DefaultValue("false") Boolean batching,
       @DefaultValue("true") Boolean waitForReady) {}
 

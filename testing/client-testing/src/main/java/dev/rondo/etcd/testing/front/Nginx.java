@@ -30,7 +30,7 @@ public final class Nginx implements Front {
    * @param serverParameters for each member, such as {@code fail_timeout=1s}
    */
   public static Nginx start(EtcdCluster cluster, String nextUpstream, String... serverParameters) {
-    return launch(cluster, nextUpstream, upstream(cluster, serverParameters));
+    return launch(cluster, nextUpstream, upstream(cluster, serverParameters), "");
   }
 
   /**
@@ -39,13 +39,24 @@ public final class Nginx implements Front {
    */
   public static Nginx startWithKeepAlive(
       EtcdCluster cluster, String nextUpstream, String... serverParameters) {
-    return launch(cluster, nextUpstream, upstream(cluster, serverParameters) + " keepalive 64;");
+    return launch(cluster, nextUpstream, upstream(cluster, serverParameters) + " keepalive 64;", "");
   }
 
-  private static Nginx launch(EtcdCluster cluster, String nextUpstream, String upstream) {
+  /** Starts an nginx that sends a KV call once more if its connection to a member breaks. */
+  public static Nginx startRetrying(EtcdCluster cluster) {
+    String members = upstream(cluster, "max_fails=0");
+    // nginx makes one try for each entry, but only if it has buffered the request, as for a mirror.
+    return launch(
+        cluster,
+        "error non_idempotent",
+        members + members,
+        "location = /none { return 204; } location /etcdserverpb.KV/ { mirror /none; PASS }");
+  }
+
+  private static Nginx launch(EtcdCluster cluster, String nextUpstream, String upstream, String locations) {
     String program = OutsideProgram.NGINX.require();
     var process = new FrontProcess("nginx", cluster);
-    String config = config(cluster, process.authority(), nextUpstream, upstream);
+    String config = config(cluster, process.authority(), nextUpstream, upstream, locations);
     process.start(
         List.of(program, "-p", process.folder(), "-e", "stderr", "-c", process.configure(config)));
     return new Nginx(process);
@@ -58,7 +69,7 @@ public final class Nginx implements Front {
   }
 
   private static String config(
-      EtcdCluster cluster, String authority, String nextUpstream, String upstream) {
+      EtcdCluster cluster, String authority, String nextUpstream, String upstream, String locations) {
     Optional<CertificateFiles> own = cluster.certificates().map(all -> all.member(0));
     String tls =
         own.map(
@@ -66,6 +77,7 @@ public final class Nginx implements Front {
                     "ssl_certificate %s; ssl_certificate_key %s;"
                         .formatted(files.certificate(), files.key()))
             .orElse("");
+    String pass = "grpc_pass %s://etcd; grpc_next_upstream %s;".formatted(own.isPresent() ? "grpcs" : "grpc", nextUpstream);
     return """
         daemon off;
         master_process off;
@@ -79,7 +91,8 @@ public final class Nginx implements Front {
           server {
             listen %s http2 %s;
             %s
-            location / { grpc_pass %s://etcd; grpc_next_upstream %s; }
+            location / { %s }
+            %s
           }
         }
         """
@@ -88,8 +101,8 @@ public final class Nginx implements Front {
             authority,
             own.isPresent() ? "ssl" : "",
             tls,
-            own.isPresent() ? "grpcs" : "grpc",
-            nextUpstream);
+            pass,
+            locations.replace("PASS", pass));
   }
 
   @Override
