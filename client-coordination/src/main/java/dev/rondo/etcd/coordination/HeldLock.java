@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +43,7 @@ public class HeldLock implements AutoCloseable {
   HeldLock(Recipes recipes, QueueKey key) {
     this.recipes = recipes;
     this.key = key;
-    this.guarded =
-        recipes.kv().guardedBy(Compare.createRevision(key.key()).isEqualTo(key.created()));
+    this.guarded = recipes.kv().guardedByLock(key.key(), key.created());
     var unused = key.loss().thenRun(this::reportIfUnhandled);
   }
 
@@ -154,8 +152,8 @@ public class HeldLock implements AutoCloseable {
    * lock is lost or released, the writes fail with {@code GUARD_FAILED}. See {@link
    * KvClient#guardedBy}.
    *
-   * <p>A write that failed with an unknown outcome may still be applied later, as long as this lock
-   * is held. It can then overwrite a write that you made after it.
+   * <p>A write that has failed with an unknown outcome may still be applied, but not after your
+   * next write through this client, which first rewrites the lock's key to rule that out.
    *
    * @throws EtcdException with code {@code GUARD_FAILED} if {@link #isHeld} is already false when
    *     you call {@code kv()}

@@ -11,10 +11,12 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.Internal;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.bulk.BulkException;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
@@ -792,6 +794,20 @@ public class KvClient {
   public KvClient guardedBy(Compare... conditions) {
     return new KvClient(
         calls, namespace, guards.and(new Requests(calls, namespace).compares(conditions)));
+  }
+
+  /**
+   * Returns a client whose writes are applied only while a lock key with this create revision
+   * exists. After a write with an unknown outcome, the client rewrites the lock key before its next
+   * write, so that the earlier write cannot be applied afterwards.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public KvClient guardedByLock(Bytes key, Revision created) {
+    return new KvClient(
+        calls, namespace, guards.andLock(Wire.bytes(namespace.addPrefix(key)), created.value()));
   }
 
   /**

@@ -9,7 +9,6 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
-import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -124,7 +123,7 @@ final class Batch {
 
   private CompletableFuture<TxnResponse> sendTransaction() {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
-    List<Compare> conditions = new ArrayList<>(kind.guards());
+    List<Compare> conditions = new ArrayList<>();
     for (BatchedCall<?> call : calls) {
       txn.addSuccess(call.request().op());
       conditions.addAll(call.request().conditions());
@@ -132,7 +131,7 @@ final class Batch {
     if (kind.isRead()) {
       return sharedCalls().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
     }
-    return new WriteSender(sharedCalls(), Guards.NONE.and(conditions))
+    return new WriteSender(sharedCalls(), calls.get(0).guards().and(conditions))
         .send(calls.get(0).operation(), txn.build(), Function.identity());
   }
 

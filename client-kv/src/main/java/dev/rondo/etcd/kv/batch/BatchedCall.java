@@ -60,6 +60,10 @@ final class BatchedCall<T> extends OperationFuture<T> {
     return parent;
   }
 
+  Guards guards() {
+    return guards;
+  }
+
   /** Returns a {@link Calls} whose timeout is the time that this call has left. */
   Calls calls() {
     return deadline.calls();

@@ -114,6 +114,16 @@ public record WriteSender(Calls calls, Guards guards) {
    */
   public <T> CompletableFuture<T> send(
       String operation, TxnRequest txn, Function<TxnResponse, T> result) {
+    LockGuard lock = guards.lock();
+    if (lock != null) {
+      return calls.observe(
+          operation,
+          steps -> {
+            WriteOperation<T> caller = new WriteOperation<>(steps, operation, result);
+            new LockedWrite(caller, guards, lock, txn).start();
+            return caller;
+          });
+    }
     if (needsSlot(calls)) {
       return calls.observe(operation, steps -> over(steps).sendWithSlot(operation, txn, result));
     }
@@ -177,7 +187,7 @@ public record WriteSender(Calls calls, Guards guards) {
     }
     Compare always =
         CheckedGets.alwaysTrue(txn.getSuccess(0).getRequestPut().getKey(), ByteString.EMPTY);
-    return new Guards(guards.and(List.of(always)).compares(), guards.hasFailed());
+    return new Guards(guards.and(List.of(always)).compares(), guards.hasFailed(), null);
   }
 
   private static boolean isSingle(TxnRequest txn) {

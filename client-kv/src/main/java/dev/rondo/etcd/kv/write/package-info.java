@@ -10,6 +10,7 @@
  *   <li>Guards are conditions that must hold for every write of a client. {@code GuardedTxn} adds
  *       them to a transaction, and {@code NestedOperations} works around the problems of the
  *       resulting nested transactions.
+ *   <li>{@code LockedWrite} keeps an unanswered write under a lock from overwriting a later one.
  *   <li>{@code CheckedGets} keeps a failing get in a transaction from making the members of an old
  *       etcd cluster diverge.
  *   <li>{@code ExactlyOnceWrite} makes a write safe to retry by also updating a helper key, the

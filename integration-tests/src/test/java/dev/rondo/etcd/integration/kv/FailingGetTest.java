@@ -75,7 +75,8 @@ class FailingGetTest {
   }
 
   private static void assertNoMemberHasTheWrite(EtcdCluster cluster, String... flags) {
-    String[] get = Stream.concat(Stream.of("get", "a/order"), Stream.of(flags)).toArray(String[]::new);
+    String[] get =
+        Stream.concat(Stream.of("get", "a/order"), Stream.of(flags)).toArray(String[]::new);
     assertThat(cluster.members()).allSatisfy(member -> assertThat(member.etcdctl(get)).isBlank());
   }
 

@@ -185,7 +185,7 @@ class RetryingNginxTest {
   void aWriteThatStartsBeforeTheClientIsConnectedIsAppliedOnce() {
     TcpProxy member = cluster.member(0).proxy();
     member.withhold(TcpProxy.Direction.TO_TARGET);
-    try (Etcd etcd = client() .build()) {
+    try (Etcd etcd = client().build()) {
       var put = etcd.kv().async().put(KEY, "");
       member.heal();
       put.join();

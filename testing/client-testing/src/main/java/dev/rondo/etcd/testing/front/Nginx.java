@@ -39,7 +39,8 @@ public final class Nginx implements Front {
    */
   public static Nginx startWithKeepAlive(
       EtcdCluster cluster, String nextUpstream, String... serverParameters) {
-    return launch(cluster, nextUpstream, upstream(cluster, serverParameters) + " keepalive 64;", "");
+    return launch(
+        cluster, nextUpstream, upstream(cluster, serverParameters) + " keepalive 64;", "");
   }
 
   /** Starts an nginx that sends a KV call once more if its connection to a member breaks. */
@@ -53,7 +54,8 @@ public final class Nginx implements Front {
         "location = /none { return 204; } location /etcdserverpb.KV/ { mirror /none; PASS }");
   }
 
-  private static Nginx launch(EtcdCluster cluster, String nextUpstream, String upstream, String locations) {
+  private static Nginx launch(
+      EtcdCluster cluster, String nextUpstream, String upstream, String locations) {
     String program = OutsideProgram.NGINX.require();
     var process = new FrontProcess("nginx", cluster);
     String config = config(cluster, process.authority(), nextUpstream, upstream, locations);
@@ -69,7 +71,11 @@ public final class Nginx implements Front {
   }
 
   private static String config(
-      EtcdCluster cluster, String authority, String nextUpstream, String upstream, String locations) {
+      EtcdCluster cluster,
+      String authority,
+      String nextUpstream,
+      String upstream,
+      String locations) {
     Optional<CertificateFiles> own = cluster.certificates().map(all -> all.member(0));
     String tls =
         own.map(
@@ -77,7 +83,9 @@ public final class Nginx implements Front {
                     "ssl_certificate %s; ssl_certificate_key %s;"
                         .formatted(files.certificate(), files.key()))
             .orElse("");
-    String pass = "grpc_pass %s://etcd; grpc_next_upstream %s;".formatted(own.isPresent() ? "grpcs" : "grpc", nextUpstream);
+    String pass =
+        "grpc_pass %s://etcd; grpc_next_upstream %s;"
+            .formatted(own.isPresent() ? "grpcs" : "grpc", nextUpstream);
     return """
         daemon off;
         master_process off;
