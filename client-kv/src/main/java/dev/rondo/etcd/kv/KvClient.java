@@ -79,7 +79,8 @@ import org.jspecify.annotations.Nullable;
  * applies each of them at most once. Use {@code Etcd.builder().exactlyOnce()} for all writes, or
  * {@code kv.with(call -> call.exactlyOnce(true))} for some of them. Each exactly-once write also
  * updates a small helper key, called a <em>slot</em>, from which a retry can tell whether an
- * earlier attempt was applied. See {@link CallSettings.Builder#exactlyOnce}.
+ * earlier attempt was applied. Behind an L7 proxy such as nginx or Envoy, writes are exactly-once
+ * by default. See {@link CallSettings.Builder#exactlyOnce}.
  *
  * <p>{@code kv.with(call -> call.idempotent(true))} also makes the client retry writes, but etcd
  * may then apply a write twice. See {@link CallSettings#isIdempotent}.

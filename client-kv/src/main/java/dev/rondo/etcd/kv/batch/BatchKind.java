@@ -11,9 +11,9 @@ import java.util.List;
  * The properties that calls must share to be sent in the same batch.
  *
  * <p>Gets are not batched with writes, because before etcd 3.7, a get inside a transaction that
- * writes can make the members' data diverge. Deletes are not batched with puts, because a full
- * store rejects puts, but deletes must keep working. Conditional writes are not batched with
- * unconditional writes, because one failed condition fails the whole batch.
+ * writes needs costly protection. Deletes are not batched with puts, because a full store rejects
+ * puts, but deletes must keep working. Conditional writes are not batched with unconditional
+ * writes, because one failed condition fails the whole batch.
  *
  * @param guards empty for gets
  */

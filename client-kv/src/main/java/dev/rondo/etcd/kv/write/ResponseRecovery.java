@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reconstructs the lost response to an exactly-once write that has been applied. It does so by
  * reading the store at the revisions just before and just after the write.
- *
- * <p>The reads are separate calls rather than part of the write's transaction. Before etcd 3.7, a
- * get at a specific revision in a transaction that also writes can make the members' data diverge.
  */
 final class ResponseRecovery {
   private final Calls calls;

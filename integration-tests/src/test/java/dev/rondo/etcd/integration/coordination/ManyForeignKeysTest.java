@@ -8,8 +8,11 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.coordination.Lock;
+import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import dev.rondo.etcd.testing.run.FullRun;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,31 +38,52 @@ class ManyForeignKeysTest {
   void locksAndElectionsWorkIn64MbAbove140000Records(EtcdBackend backend)
       throws IOException, InterruptedException {
     try (SingleMember member = SingleMember.start(backend)) {
-      String value = "x".repeat(1024);
-      for (int batch = 0; batch < 28; batch++) {
-        Map<String, String> records = new HashMap<>();
-        for (int i = 0; i < 5000; i++) {
-          records.put("orders/" + (batch * 5000 + i), value);
-        }
-        member.kv().putAll(records);
-      }
-      List<String> arguments = new ArrayList<>(List.of("-Xmx64m", "-XX:+ExitOnOutOfMemoryError"));
-      arguments.add("-Dorg.slf4j.simpleLogger.log.dev.rondo.etcd.coordination=warn");
-      arguments.addAll(JavaProgram.arguments(Program.class, member.cluster().endpoints()));
-
-      ProgramResult result = JavaProgram.run(Duration.ofMinutes(3), List.of(), arguments);
-
-      System.out.println(backend + ": " + result.output());
-      assertThat(result.code()).as(result.output()).isZero();
-      assertThat(result.output())
-          .contains("holders: 1", "acquired while held: false", "leader: me")
-          .containsOnlyOnce("shares its prefix");
+      lockAboveRecords(member.kv(), member.cluster());
     }
+  }
+
+  @Test
+  @Timeout(600)
+  void theyAlsoWorkWithAuthenticationBeforeEtcd37() throws IOException, InterruptedException {
+    EtcdBackend old =
+        EtcdBackend.ofVersions("3.4 to 3.6", version -> !version.isAtLeast(3, 7)).get(0);
+    try (Guarded guarded = Guarded.start(old);
+        Etcd root = guarded.root()) {
+      lockAboveRecords(root.kv(), guarded.cluster, "-Dauthenticate=true");
+    }
+  }
+
+  private static void lockAboveRecords(KvClient kv, EtcdCluster cluster, String... options)
+      throws IOException, InterruptedException {
+    String value = "x".repeat(1024);
+    for (int batch = 0; batch < 28; batch++) {
+      Map<String, String> records = new HashMap<>();
+      for (int i = 0; i < 5000; i++) {
+        records.put("orders/" + (batch * 5000 + i), value);
+      }
+      kv.putAll(records);
+    }
+    List<String> arguments = new ArrayList<>(List.of("-Xmx64m", "-XX:+ExitOnOutOfMemoryError"));
+    arguments.addAll(List.of(options));
+    arguments.add("-Dorg.slf4j.simpleLogger.log.dev.rondo.etcd.coordination=warn");
+    arguments.addAll(JavaProgram.arguments(Program.class, cluster.endpoints()));
+
+    ProgramResult result = JavaProgram.run(Duration.ofMinutes(3), List.of(), arguments);
+
+    System.out.println(cluster + ": " + result.output());
+    assertThat(result.code()).as(result.output()).isZero();
+    assertThat(result.output())
+        .contains("holders: 1", "acquired while held: false", "leader: me")
+        .containsOnlyOnce("shares its prefix");
   }
 
   static final class Program {
     public static void main(String[] endpoints) {
-      try (Etcd etcd = Etcd.builder().endpoints(endpoints).build()) {
+      var builder = Etcd.builder().endpoints(endpoints);
+      if (Boolean.getBoolean("authenticate")) {
+        builder.user(Guarded.ROOT, Guarded.ROOT_PASSWORD);
+      }
+      try (Etcd etcd = builder.build()) {
         CoordinationClient coordination = etcd.coordination().with(call -> call.timeout(PATIENCE));
         Lock lock = coordination.lock("orders");
         timed("first tryAcquire", lock::tryAcquire).orElseThrow().close();

@@ -54,6 +54,15 @@ class ClientBeanTest {
   }
 
   @Test
+  void exactlyOnceIsOnBehindAProxyUnlessItIsSetToFalse() {
+    try (Shop unset = Shop.start(Shop.on(store.endpoints()));
+        Shop off = Shop.start(Shop.on(store.endpoints(), "rondo.etcd.calls.exactly-once=false"))) {
+      assertThat(unset.etcd().kv().settings().needsSlotBehindProxy()).isTrue();
+      assertThat(off.etcd().kv().settings().needsSlotBehindProxy()).isFalse();
+    }
+  }
+
+  @Test
   void treatsPlaceholdersThatResolveToEmptyAsUnset() {
     String[] empty =
         Stream.of("username", "password", "token", "ssl.bundle", "http-proxy", "calls.batching")

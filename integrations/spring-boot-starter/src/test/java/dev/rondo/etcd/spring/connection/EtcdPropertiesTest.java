@@ -111,7 +111,7 @@ class EtcdPropertiesTest {
             new EtcdProperties.CallDefaults(
                 calls.timeout(),
                 calls.isIdempotent(),
-                calls.isExactlyOnce(),
+                null,
                 calls.isBatching(),
                 calls.isWaitForReady()));
     assertThat(
