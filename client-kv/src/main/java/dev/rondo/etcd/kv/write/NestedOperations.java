@@ -42,6 +42,8 @@ record NestedOperations(TxnRequest txn, GuardedTxn guarded) {
    * without comparisons. That branch never runs, but etcd always checks both branches.
    */
   CompletableFuture<?> check(WriteOperation<?> caller) {
+    // An error should list the permissions for the whole transaction, not only for the check.
+    var rpc = WriteSlot.rpc(caller.operation()).examinedAs(check -> txn);
     CompletableFuture<Boolean> checks = NOTHING;
     for (List<RequestOp> ops : unchecked()) {
       TxnRequest check =
@@ -50,11 +52,7 @@ record NestedOperations(TxnRequest txn, GuardedTxn guarded) {
               .build();
       checks =
           checks.thenCompose(
-              allowed ->
-                  caller.step(
-                      caller
-                          .calls()
-                          .call(WriteSlot.rpc(caller.operation()), check, response -> true)));
+              allowed -> caller.step(caller.calls().call(rpc, check, response -> true)));
     }
     return checks;
   }

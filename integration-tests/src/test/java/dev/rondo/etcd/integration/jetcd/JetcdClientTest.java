@@ -391,7 +391,9 @@ class JetcdClientTest {
       assertThatThrownBy(client.getKVClient().put(KEY, KEY)::get)
           .rootCause()
           .hasMessageContaining("grant-permission ROLE write key");
-      assertThatThrownBy(txn.commit()::get).hasRootCauseInstanceOf(OutcomeUnknownException.class);
+      assertThatThrownBy(txn.commit()::get)
+          .rootCause()
+          .hasMessageContaining("grant-permission ROLE read key");
     }
   }
 }

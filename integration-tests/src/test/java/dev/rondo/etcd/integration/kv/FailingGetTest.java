@@ -11,6 +11,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
@@ -32,6 +33,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -221,6 +224,25 @@ class FailingGetTest {
       assertRejected(
           alice.kv(), Txn.of(with(gets, WRITE, Op.get(KeyRange.prefix("a/")))), Code.TOO_MANY_OPS);
       assertThat(txns.count()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("before37")
+  void theOutcomeIsUnknownIfTheClientCannotKnowThatItIsAuthenticated(EtcdBackend backend) {
+    try (Guarded guarded = Guarded.start(backend)) {
+      Metadata token = new Metadata();
+      token.put(
+          Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+          Guarded.aliceToken(guarded.cluster.member(0)));
+      GrpcTuning tuning =
+          GrpcTuning.builder()
+              .interceptor(MetadataUtils.newAttachHeadersInterceptor(token))
+              .build();
+      try (Etcd etcd = guarded.client().grpc(tuning).build()) {
+        assertThatThrownBy(() -> etcd.kv().txn(Txn.of(WRITE, Op.get("secret"))))
+            .isInstanceOf(OutcomeUnknownException.class);
+      }
     }
   }
 

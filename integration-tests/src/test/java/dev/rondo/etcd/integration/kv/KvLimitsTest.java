@@ -183,9 +183,8 @@ class KvLimitsTest {
     }
   }
 
-  /** Before etcd 3.7, the other members of a cluster skip the get and apply the put. */
   @Test
-  void aWriteTransactionThatReadsAnUnavailableRevisionHasAnUnknownOutcome() {
+  void aWriteTransactionThatReadsAnUnavailableRevisionIsNotApplied() {
     Revision compacted = kv.put(key, "1").header().revision();
     kv.compact(kv.put(key, "2").header().revision());
 
@@ -193,7 +192,7 @@ class KvLimitsTest {
       Op read = Op.get(key, get -> get.revision(missing));
       Op write = Op.put(key, "3");
 
-      assertThat(outcomeOf(Txn.of(write, read))).isEqualTo(WriteOutcome.UNKNOWN);
+      assertThat(outcomeOf(Txn.of(write, read))).isEqualTo(WriteOutcome.NOT_APPLIED);
       assertThat(outcomeOf(Txn.of(read))).isEqualTo(WriteOutcome.NOT_APPLIED);
       assertThat(outcomeOf(Txn.of(write, Op.get(key), Op.txn(Txn.of(read)))))
           .isEqualTo(WriteOutcome.NOT_APPLIED);
