@@ -20,7 +20,8 @@ public final class QuorumRead {
 
   /** Returns the response header, which names a member that was up to date, and its revision. */
   public static CompletableFuture<ResponseHeader> send(Calls calls, String operation) {
-    return calls.call(Rpcs.Kv.GET.named(operation), Rpcs.Kv.EMPTY_READ, RangeResponse::getHeader);
+    return calls.call(
+        Rpcs.Kv.QUORUM_GET.named(operation), Rpcs.Kv.EMPTY_READ, RangeResponse::getHeader);
   }
 
   /** Like {@link #send}, but gives up early, because a snapshot must also work without a quorum. */
