@@ -87,7 +87,7 @@ class EtcdMetricsTest {
 
     assertThat(value("alarms", "alarm", "CORRUPT")).isOne();
     assertThat(value("alarms", "alarm", "NOSPACE")).isZero();
-    assertThat(value("members", "address", corrupt.endpoint(), "verdict", "BEHIND")).isOne();
+    assertThat(value("members", "address", corrupt.endpoint(), "verdict", "CORRUPT")).isOne();
     cluster.consensus().disarmAlarms();
     cluster.advance(Duration.ofSeconds(10));
     assertThat(value("alarms", "alarm", "CORRUPT")).isZero();
