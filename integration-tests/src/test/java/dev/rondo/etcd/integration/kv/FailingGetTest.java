@@ -168,7 +168,7 @@ class FailingGetTest {
       assertNoMemberHasTheWrite(guarded.cluster, "--user=root:" + Guarded.ROOT_PASSWORD);
       assertThat(txns.messages())
           .flatMap(txn -> ((TxnRequest) txn).getCompareList())
-          .allMatch(compare -> ((dev.rondo.etcd.wire.Compare) compare).getRangeEnd().isEmpty());
+          .allMatch(compare -> compare.getRangeEnd().isEmpty());
     }
   }
 
