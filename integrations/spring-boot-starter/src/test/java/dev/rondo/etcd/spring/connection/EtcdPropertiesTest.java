@@ -63,7 +63,9 @@ class EtcdPropertiesTest {
           "keep-alive",
           "drop-in",
           "calls.drop-in",
+          "calls.exactly-once-as-in",
           "calls.parent",
+          "calls.queue-update",
           "calls.step-of",
           "calls.background",
           "environment");

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +43,8 @@ class SettingsPageTest {
           "gRPC tuning", GrpcTuning.builder());
 
   /** The methods marked {@code @Internal}. That annotation is not visible at run time. */
-  private static final Set<String> INTERNAL = Set.of("dropIn", "environment", "parent", "stepOf");
+  private static final Set<String> INTERNAL =
+      Set.of("dropIn", "environment", "exactlyOnceAsIn", "parent", "queueUpdate", "stepOf");
 
   /** A table row. Its name is the section and the method, as in "Call settings: timeout". */
   private record Row(String name, String defaultValue, String properties, String advice) {}
@@ -130,7 +132,10 @@ class SettingsPageTest {
                         values.stream().map(SettingsPageTest::format).collect(joining(" and "))));
   }
 
-  private static String format(Object value) {
+  private static String format(@Nullable Object value) {
+    if (value == null) {
+      return "unset";
+    }
     if (value instanceof Duration time) {
       return time.toMillisPart() == 0 ? time.toSeconds() + " s" : time.toMillis() + " ms";
     }
