@@ -18,7 +18,7 @@ import java.util.Optional;
  *     other file, the revision is {@link Revision#NONE}.
  * @param version the version of the backup's storage format; empty before etcd 3.6
  * @param mayBeOld whether the backup may lack acknowledged writes, because none of the client's
- *     endpoints could confirm a quorum. If false, the backup contains all writes that were
+ *     endpoints could confirm a quorum, or because the member's data has diverged. If false, the backup contains all writes that were
  *     acknowledged before the call.
  */
 public record Snapshot(
@@ -27,10 +27,4 @@ public record Snapshot(
     Bytes digest,
     Revision revision,
     Optional<String> version,
-    boolean mayBeOld) {
-
-  /** Creates the description of a backup that is known to be current. */
-  public Snapshot(Path file, long size, Bytes digest, Revision revision, Optional<String> version) {
-    this(file, size, digest, revision, version, false);
-  }
-}
+    boolean mayBeOld) {}

@@ -94,9 +94,10 @@ final class SnapshotCall {
         (own, failure) -> {
           if (own == null) {
             result.end(null, notUpToDate(failure));
+          } else if (own.getRevision() < revision) {
+            download(null, /* mayRepeat= */ false); // the member has diverged, so this is a rescue
           } else {
-            // A corrupt member can be up to date with a lower revision than the others.
-            download(Wire.revision(Math.min(revision, own.getRevision())), /* mayRepeat= */ true);
+            download(Wire.revision(revision), /* mayRepeat= */ true);
           }
         });
   }

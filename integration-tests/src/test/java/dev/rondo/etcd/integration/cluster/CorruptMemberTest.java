@@ -408,7 +408,7 @@ class CorruptMemberTest {
       }
       try (Etcd root = guarded.root();
           Etcd alice = guarded.alice()) {
-        alice.kv().get("a/key");
+        alice.kv().get("a/key", get -> get.serializable());
         await().until(() -> !alice.maintenance().knownAlarms().isEmpty());
 
         root.auth().revokeRole(Guarded.ALICE, "root");

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.integration.damage;
 
+import dev.rondo.etcd.api.EtcdException;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -160,6 +163,20 @@ class DivergedMemberTest {
       assertThatReadsNeverGoBack(() -> order(etcd));
 
       await().until(() -> cache.get("order").orElseThrow().value().utf8().equals("paid"));
+    }
+  }
+
+  @Test
+  void aSnapshotOfTheDivergedMemberDoesNotReplaceAGoodBackup(@TempDir Path folder) {
+    try (Etcd etcd = client().build()) {
+      await().until(() -> AllConnected.of(etcd.connection()));
+      payAtAllMembersButOne();
+      await().until(() -> order(etcd).equals("paid"));
+      Path file = folder.resolve("backup.db");
+      etcd.maintenance().snapshotOfMember(MemberId.of(cluster.leader().id()), file);
+
+      assertThatThrownBy(() -> etcd.maintenance().snapshotOfMember(MemberId.of(diverged.id()), file))
+          .isInstanceOf(EtcdException.class);
     }
   }
 

@@ -266,7 +266,7 @@ class JetcdOutageTest {
 
   @ParameterizedTest(name = "another endpoint stays away: {0}")
   @ValueSource(booleans = {false, true})
-  void aClientAcceptsARestoredClusterWithANewId(boolean hasOther, @TempDir Path folder)
+  void aClientAcceptsANewClusterIdOnlyIfAllItsEndpointsReportIt(boolean hasOther, @TempDir Path folder)
       throws IOException {
     try (EtcdCluster cluster = etcd().start();
         ScriptedServer other = stopped();
@@ -282,12 +282,17 @@ class JetcdOutageTest {
 
       cluster.restoreWithNewIds(backUp(client, folder));
 
-      assertThat(kv.get(KEY))
-          .succeedsWithin(LONG_WAIT)
-          .matches(found -> found.getHeader().getClusterId() != before);
-      assertThat(log.text())
-          .contains("belongs to another cluster now")
-          .doesNotContain("allowNewCluster");
+      var read = kv.get(KEY);
+      if (hasOther) {
+        await().until(() -> log.text().contains("still missing: [" + other.endpoint()));
+        assertThat(read).isNotCompleted();
+      } else {
+        assertThat(read)
+            .succeedsWithin(LONG_WAIT)
+            .matches(found -> found.getHeader().getClusterId() != before);
+        assertThat(log.text()).contains("belongs to another cluster now");
+      }
+      assertThat(log.text()).doesNotContain("allowNewCluster");
     }
   }
 }

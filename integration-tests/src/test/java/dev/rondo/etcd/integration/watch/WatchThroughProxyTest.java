@@ -95,7 +95,7 @@ class WatchThroughProxyTest {
           .until(() -> cache.staleness().plusSeconds(2).toNanos() < System.nanoTime() - opened);
       EtcdMember serving =
           followers.stream()
-              .filter(each -> each.metrics().contains("etcd_debugging_mvcc_watcher_total 1"))
+              .filter(each -> !each.metrics().contains("etcd_debugging_mvcc_watcher_total 0"))
               .findAny()
               .orElseThrow();
 
