@@ -18,8 +18,8 @@ import java.util.Optional;
  *     other file, the revision is {@link Revision#NONE}.
  * @param version the version of the backup's storage format; empty before etcd 3.6
  * @param mayBeOld whether the backup may lack acknowledged writes, because none of the client's
- *     endpoints could confirm a quorum, or because the member's data has diverged. If false, the backup contains all writes that were
- *     acknowledged before the call.
+ *     endpoints could confirm a quorum, or because the member's data has diverged. If false, the
+ *     backup contains all writes that were acknowledged before the call.
  */
 public record Snapshot(
     Path file,

@@ -86,7 +86,12 @@ class SnapshotDownloadTest {
     assertThat(snapshot.get())
         .isEqualTo(
             new Snapshot(
-                file, DATA.length + 32, Bytes.of(sha256(DATA)), Revision.NONE, Optional.empty()));
+                file,
+                DATA.length + 32,
+                Bytes.of(sha256(DATA)),
+                Revision.NONE,
+                Optional.empty(),
+                false));
     assertThat(file).hasBinaryContent(whole());
     assertNothingElseIsLeft();
   }

@@ -1,8 +1,5 @@
 package dev.rondo.etcd.integration.damage;
 
-import dev.rondo.etcd.api.EtcdException;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.OutcomeUnknownException;
@@ -29,6 +27,7 @@ import dev.rondo.etcd.wire.TxnRequest;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member that lacks a write which the other members have, without any alarm. */
 @Timeout(120)
@@ -175,7 +175,8 @@ class DivergedMemberTest {
       Path file = folder.resolve("backup.db");
       etcd.maintenance().snapshotOfMember(MemberId.of(cluster.leader().id()), file);
 
-      assertThatThrownBy(() -> etcd.maintenance().snapshotOfMember(MemberId.of(diverged.id()), file))
+      assertThatThrownBy(
+              () -> etcd.maintenance().snapshotOfMember(MemberId.of(diverged.id()), file))
           .isInstanceOf(EtcdException.class);
     }
   }

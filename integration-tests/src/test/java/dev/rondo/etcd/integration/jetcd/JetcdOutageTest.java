@@ -266,8 +266,8 @@ class JetcdOutageTest {
 
   @ParameterizedTest(name = "another endpoint stays away: {0}")
   @ValueSource(booleans = {false, true})
-  void aClientAcceptsANewClusterIdOnlyIfAllItsEndpointsReportIt(boolean hasOther, @TempDir Path folder)
-      throws IOException {
+  void aClientAcceptsANewClusterIdOnlyIfAllItsEndpointsReportIt(
+      boolean hasOther, @TempDir Path folder) throws IOException {
     try (EtcdCluster cluster = etcd().start();
         ScriptedServer other = stopped();
         Client client =
