@@ -108,9 +108,8 @@ class AuthTest {
       assertThat(code(writing)).isEqualTo(Code.PERMISSION_DENIED);
       assertThat(code(compared)).isEqualTo(Code.PERMISSION_DENIED);
       assertThat(code(reading)).isEqualTo(Code.PERMISSION_DENIED);
-      // before etcd 3.7, other members would skip the get and apply the put
       assertThat(failure(() -> alice.kv().txn(Txn.of(put("a/x", "x"), get("secret")))).outcome())
-          .isEqualTo(WriteOutcome.UNKNOWN);
+          .isEqualTo(WriteOutcome.NOT_APPLIED);
       assertThat(failure(() -> alice.kv().putIfAbsent("secret", "x")).outcome())
           .isEqualTo(WriteOutcome.NOT_APPLIED);
       assertThat(root.kv().get(KeyRange.all()).count()).isZero();

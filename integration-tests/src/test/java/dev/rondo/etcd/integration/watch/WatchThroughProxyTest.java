@@ -89,15 +89,12 @@ class WatchThroughProxyTest {
         Etcd client = Etcd.builder().endpoints(proxy.endpoint()).build();
         Etcd writer = Etcd.builder().endpoints(cluster.leader().endpoint()).build();
         KeyCache cache = client.kv().cache(KeyRange.prefix("frozen/"))) {
+      String before = eventsSent(followers.get(0));
       cache.awaitRevision(writer.kv().put("frozen/key", "old").header().revision());
       long opened = System.nanoTime();
       await("that an idle cache counts as current")
           .until(() -> cache.staleness().plusSeconds(2).toNanos() < System.nanoTime() - opened);
-      EtcdMember serving =
-          followers.stream()
-              .filter(each -> !each.metrics().contains("etcd_debugging_mvcc_watcher_total 0"))
-              .findAny()
-              .orElseThrow();
+      EtcdMember serving = followers.get(eventsSent(followers.get(0)).equals(before) ? 1 : 0);
 
       serving.pause();
       try {
@@ -108,14 +105,24 @@ class WatchThroughProxyTest {
             .until(
                 () -> {
                   Duration age = Duration.ofNanos(System.nanoTime() - written);
-                  assertThat(cache.staleness()).isGreaterThanOrEqualTo(age);
+                  Duration staleness = cache.staleness();
+                  assertThat(cache.get("frozen/key").orElseThrow().value().utf8()).isEqualTo("old");
+                  assertThat(staleness).isGreaterThanOrEqualTo(age);
                   return age.toSeconds() >= 4;
                 });
-        assertThat(cache.get("frozen/key").orElseThrow().value().utf8()).isEqualTo("old");
       } finally {
         serving.resume();
       }
     }
+  }
+
+  private static String eventsSent(EtcdMember member) {
+    return member
+        .metrics()
+        .lines()
+        .filter(line -> line.startsWith("etcd_debugging_mvcc_events_total"))
+        .findAny()
+        .orElseThrow();
   }
 
   @Test
