@@ -125,9 +125,9 @@ public final class CallSettings {
   }
 
   /**
-   * Returns whether writes only add or remove a contender's key in the queue of a lock or a leader
-   * election. The contender copes with a proxy that repeats such a write, and does not pass the
-   * results of the write's gets on to the application.
+   * Returns whether writes only add, update or remove a contender's key in the queue of a lock or a
+   * leader election. The contender copes with a proxy that repeats such a write, and does not pass
+   * the results of the write's gets on to the application.
    *
    * @hidden
    */

@@ -223,6 +223,11 @@ final class GrpcConnection
   }
 
   @Override
+  public int storeEpoch() {
+    return calls.history().latest().epoch();
+  }
+
+  @Override
   public void reportUnhandledEnd(String kind, Code code, String warning) {
     calls().reportUnhandledEnd(kind, code, warning);
   }

@@ -57,7 +57,7 @@ public final class Counter {
   // Confined to the task loop. Additions run one at a time, because they would conflict with each
   // other.
   private final Queue<Addition> additions = new ArrayDeque<>();
-  private final HighWaterMark mark = new HighWaterMark();
+  private final HighWaterMark mark;
   private @Nullable CounterState known; // the last known state; null if it has to be read
   private boolean isFresh; // known was read for the running addition
 
@@ -67,6 +67,7 @@ public final class Counter {
     Recipes.checkName(name);
     this.recipes = recipes;
     this.key = Bytes.utf8(name);
+    this.mark = new HighWaterMark(recipes::storeEpoch);
     this.reserved = new ReservedIds(recipes.scheduler());
   }
 
@@ -76,9 +77,9 @@ public final class Counter {
   }
 
   /**
-   * Atomically adds {@code change}, which may be negative, and returns the new value. A proxy that
-   * retries requests can cause the addition to be applied twice, unless the call setting {@code
-   * exactlyOnce} is enabled.
+   * Atomically adds {@code change}, which may be negative, and returns the new value. Behind a
+   * proxy that retries requests and that the client does not recognize, use the call setting {@code
+   * exactlyOnce}.
    *
    * @throws EtcdException in the same cases as {@link KvClient#put(Bytes, Bytes)}, and with {@code
    *     DATA_LOSS} if a restore has set the counter back and the new value would repeat an earlier

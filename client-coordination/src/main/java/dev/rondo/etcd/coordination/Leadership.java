@@ -29,7 +29,7 @@ public final class Leadership extends HeldLock {
    */
   public void proclaim(String value) {
     Objects.requireNonNull(value, "value");
-    kv().with(call -> call.batching(false))
+    kv().with(call -> call.batching(false).queueUpdate(true))
         .put(key().key(), Bytes.utf8(value), put -> put.lease(key().session().lease()));
   }
 

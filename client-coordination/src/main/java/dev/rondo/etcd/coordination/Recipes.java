@@ -56,6 +56,10 @@ record Recipes(
     return tasks.scheduler();
   }
 
+  int storeEpoch() {
+    return ((CallObservers.ObservedConnection) connection).storeEpoch();
+  }
+
   HeldLocks heldLocks() {
     return ((CallObservers.ObservedConnection) connection).shared(HeldLocks.class, HeldLocks::new);
   }

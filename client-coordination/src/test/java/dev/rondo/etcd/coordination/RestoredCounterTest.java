@@ -138,6 +138,27 @@ class RestoredCounterTest {
   }
 
   @Test
+  void nextRefusesALowerNumberThatACompactionLeavesUnexplained() {
+    ours.add(20);
+    theirs.add(-10);
+    compact();
+
+    assertRefused(ours::next);
+  }
+
+  @Test
+  void addRefusesIfTheRestoreHasRemovedTheKeyAndItsHistory() {
+    ConsensusModel.Backup empty = cluster.consensus().backup();
+    ours.add(20);
+    restore(empty);
+    kv.put("other", "");
+    kv.put("other", "");
+    compact();
+
+    assertRefused(() -> ours.add(1));
+  }
+
+  @Test
   void addContinuesFromALowerNumberAfterACompaction() {
     ours.add(20);
     theirs.add(-10);

@@ -12,6 +12,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.GetOptions.ChosenGet;
@@ -44,6 +45,7 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -355,9 +357,15 @@ public class AsyncKvClient {
       return CompletableFuture.failedFuture(e);
     }
     return isReadOnly(request)
-        ? calls.call(
-            isSerializable(request) ? Rpcs.Kv.LOCAL_TXN : Rpcs.Kv.READ_TXN, request, results::txn)
+        ? calls.call(readOnlyRpc(request), request, results::txn)
         : sender.txn("txn", request, leases, results::txn);
+  }
+
+  private static Rpc<TxnRequest, TxnResponse> readOnlyRpc(TxnRequest txn) {
+    if (!isSerializable(txn)) {
+      return Rpcs.Kv.READ_TXN;
+    }
+    return operations(txn).isEmpty() ? Rpcs.Kv.UNCONFIRMED_TXN : Rpcs.Kv.LOCAL_TXN;
   }
 
   private static boolean isReadOnly(TxnRequest txn) {
@@ -367,14 +375,12 @@ public class AsyncKvClient {
   }
 
   /**
-   * Returns whether a member can answer a read-only transaction from its local data, which requires
-   * that all operations are serializable gets. A nested transaction does not qualify, because etcd
-   * always needs a quorum for it.
+   * Returns whether a member answers a read-only transaction from its local data, which it does if
+   * all operations, if any, are serializable gets. A nested transaction does not qualify, because
+   * etcd always needs a quorum for it.
    */
   private static boolean isSerializable(TxnRequest txn) {
-    List<RequestOp> operations = operations(txn);
-    return !operations.isEmpty()
-        && operations.stream().allMatch(op -> op.getRequestRange().getSerializable());
+    return operations(txn).stream().allMatch(op -> op.getRequestRange().getSerializable());
   }
 
   private static List<RequestOp> operations(TxnRequest txn) {

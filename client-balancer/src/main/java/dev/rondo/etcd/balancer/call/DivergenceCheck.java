@@ -19,10 +19,17 @@ import org.jspecify.annotations.Nullable;
  * If another member still has the higher revision, the responding member has diverged. Otherwise
  * etcd has been restored from a backup.
  *
+ * <p>If a majority of the members turn out to have the lower revision, the member with the higher
+ * revision is the one that has diverged. The client then goes back to the majority's revision, as
+ * it does after a restore.
+ *
  * <p>The check asks the other members with an empty transaction, which needs no permission.
  */
 public final class DivergenceCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(1); // for each member
+
+  /** The size of the cluster to assume if fewer members are connected, as behind a proxy. */
+  private static final int USUAL_MEMBERS = 3;
 
   private final CallContext context;
   private final StorePosition begun;
@@ -79,17 +86,27 @@ public final class DivergenceCheck {
       askNext();
       return;
     }
-    if (context.damage().addDiverged(older.getMemberId())) {
-      ConnectionLog.get()
-          .warn(
-              "the data of member {} differs from that of member {}: it has answered with revision"
-                  + " {} after the cluster had reached {}. Reads and watches now avoid that member."
-                  + " Compare the members' hashes, and replace the damaged member",
-              MemberId.of(older.getMemberId()),
-              MemberId.of(header.getMemberId()),
-              older.getRevision(),
-              begun.revision());
+    int members = Math.max(USUAL_MEMBERS, context.channel().members().size());
+    if (2 * context.damage().countDivergedWith(older.getMemberId()) > members) {
+      context.history().observe(begun, older, /* isQuorumConfirmed= */ true); // clears the suspects
+      diverged(header, older);
+    } else {
+      diverged(older, header);
     }
     done.complete(null);
+  }
+
+  private void diverged(ResponseHeader suspect, ResponseHeader other) {
+    if (context.damage().addDiverged(suspect.getMemberId())) {
+      ConnectionLog.get()
+          .warn(
+              "the data of member {} differs from that of member {}: their revisions are {} and {}."
+                  + " Reads and watches now avoid the first member. Compare the members' hashes, and"
+                  + " replace the member that differs from the majority",
+              MemberId.of(suspect.getMemberId()),
+              MemberId.of(other.getMemberId()),
+              suspect.getRevision(),
+              other.getRevision());
+    }
   }
 }

@@ -44,13 +44,21 @@ final class OtherMembers {
       boolean isAnyMember = id == 0;
       if ((isAnyMember || (id != responder && isWanted.test(id)))
           && requests.merge(member, 1, Integer::sum) <= (isAnyMember ? REQUESTS_AT_BALANCER : 1)) {
-        try {
-          return Optional.of(calls.at(member));
-        } catch (IllegalArgumentException removed) {
-          // The endpoint has just left the list, so try the next member.
+        Optional<Calls> pinned = pin(calls, member);
+        if (pinned.isPresent()) {
+          return pinned;
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns {@code calls} for one member, or empty if its endpoint has just left the list. */
+  static Optional<Calls> pin(Calls calls, MemberKey member) {
+    try {
+      return Optional.of(calls.at(member));
+    } catch (IllegalArgumentException removed) {
+      return Optional.empty();
+    }
   }
 }

@@ -7,8 +7,12 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
+import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
 import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -36,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>a response on which two members agree. The client looks for one even if the alarm is for
  *       another member, because a damaged leader raises the alarm for an intact follower;
  *   <li>if the alarm is for another member, the only response from a member that is not a suspect;
+ *   <li>a response from a member that no longer reports any alarm, because the connection learns
+ *       only at its next poll that the alarm has been disarmed;
  *   <li>the error {@code CORRUPT}.
  * </ol>
  *
@@ -118,7 +124,8 @@ final class ResponseCheck<Q, R> {
           Code.DATA_LOSS,
           "the response is from member "
               + MemberId.of(header.getMemberId())
-              + ", whose data differs from the other members' data. Replace the damaged member");
+              + ", whose data differs from another member's data. Compare the members' hashes, and"
+              + " replace the member that differs from the majority");
     } else {
       succeed(response);
     }
@@ -167,12 +174,46 @@ final class ResponseCheck<Q, R> {
       succeed(unsuspected.get(0));
     } else if (isStillConnecting() && ++connectPolls <= MAX_CONNECT_POLLS) {
       calls.scheduler().afterOrAtClose(CONNECT_POLL, () -> askNext(others));
+    } else if (damage.hasAlarm() && !responses.isEmpty()) {
+      checkWhetherDisarmed(timed);
     } else {
-      fail(
-          Code.CORRUPT,
-          "the data may be damaged, and no second member has confirmed it (a serializable read"
-              + " returns it unchecked)");
+      failAsCorrupt();
     }
+  }
+
+  /** Only a member that has answered the read is certain to have applied the alarm. */
+  private void checkWhetherDisarmed(Calls timed) {
+    Calls member =
+        responses.keySet().stream()
+            .flatMap(id -> calls.memberWithId(id).stream())
+            .flatMap(key -> OtherMembers.pin(timed, key).stream())
+            .findFirst()
+            .orElse(timed);
+    var unused =
+        member
+            .call(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance(), Function.identity())
+            .whenComplete((status, failure) -> statusReceived(status));
+  }
+
+  private void statusReceived(@Nullable StatusResponse status) {
+    long member = status == null ? 0 : status.getHeader().getMemberId();
+    R response = responses.get(member);
+    if (status != null
+        && response != null
+        && !damage.hasDiverged(member)
+        && StatusAlarms.membersWithCorruptAlarm(StatusAlarms.of(status.getErrorsList()))
+            .isEmpty()) {
+      succeed(response);
+    } else {
+      failAsCorrupt();
+    }
+  }
+
+  private void failAsCorrupt() {
+    fail(
+        Code.CORRUPT,
+        "the data may be damaged, and no second member has confirmed it (a serializable read"
+            + " returns it unchecked)");
   }
 
   private boolean isStillConnecting() {

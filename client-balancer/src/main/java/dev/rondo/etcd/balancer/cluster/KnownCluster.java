@@ -46,8 +46,8 @@ public final class KnownCluster {
    */
   private static final int MAX_FOREIGN_IDS = 1_000;
 
-  private final RestoreDetector store = new RestoreDetector();
   private final DamageReports damage = new DamageReports();
+  private final RestoreDetector store = new RestoreDetector(damage::hasDiverged);
   private volatile LeaderTracker leader = new LeaderTracker();
   private volatile boolean areReadTxnsSafe;
   private volatile boolean doAllMembersCheckGets;

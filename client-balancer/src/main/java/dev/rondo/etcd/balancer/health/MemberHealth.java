@@ -26,7 +26,7 @@ public final class MemberHealth {
     NONE,
     /** etcd has raised the {@code CORRUPT} alarm for the member. */
     ALARM,
-    /** The member has confirmed an older revision than another member has reached. */
+    /** The member has confirmed another revision than the other members. */
     DIVERGED
   }
 
@@ -149,7 +149,7 @@ public final class MemberHealth {
           "reads are overdue at this member but not at others; check its disk and network";
       case CORRUPT ->
           damage == Damage.DIVERGED
-              ? "it has lost changes that other members have, so its data is damaged"
+              ? "its data differs from another member's data"
               : "etcd has raised the CORRUPT alarm for it, so its data may be damaged";
       case ISOLATED -> noQuorum + ", while another member has a quorum";
       case SILENT -> "it does not respond to a probe, while another member does" + silenceHint();

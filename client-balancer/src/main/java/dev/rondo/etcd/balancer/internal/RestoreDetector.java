@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Detects that the etcd store behind a connection has been replaced, either by a restore from a
@@ -55,6 +56,22 @@ public final class RestoreDetector {
   private volatile RaftIndexes indexes = new RaftIndexes(0, Map.of()); // written under this lock
   private volatile BiConsumer<StorePosition, ResponseHeader> onOlderProbe = (begun, header) -> {};
 
+  private final LongPredicate hasDiverged;
+
+  /** Creates a detector that believes all members. */
+  public RestoreDetector() {
+    this(member -> false);
+  }
+
+  /**
+   * Creates a detector.
+   *
+   * @param hasDiverged tests a member ID. Such a member cannot raise the known revision
+   */
+  public RestoreDetector(LongPredicate hasDiverged) {
+    this.hasDiverged = hasDiverged;
+  }
+
   /** Returns the latest known state of the store. */
   public StorePosition latest() {
     return Objects.requireNonNull(latest.get());
@@ -80,6 +97,9 @@ public final class RestoreDetector {
   public void observe(StorePosition begun, ResponseHeader header, boolean isQuorumConfirmed) {
     if (header.getClusterId() == 0) {
       return; // some responses have no header
+    }
+    if (header.getRevision() > latest().revision() && hasDiverged.test(header.getMemberId())) {
+      return;
     }
     StorePosition now;
     StorePosition next;

@@ -165,6 +165,12 @@ public final class Rpcs {
         read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
             .with(CONFIRMED_REVISION, RETURNS_DATA);
 
+    /**
+     * A transaction that a member answers from its local data, but only while it has a leader. The
+     * revision in the response may be outdated.
+     */
+    public static final Rpc<TxnRequest, TxnResponse> UNCONFIRMED_TXN = READ_TXN.unchecked();
+
     /** A transaction that contains only comparisons and serializable gets. */
     public static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =
         local("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);

@@ -83,7 +83,8 @@ final class SnapshotCall {
           } else if (isLearner) {
             awaitLearner(quorum.getRevision(), new SharedDeadline(member, OPERATION));
           } else {
-            awaitVoter(quorum.getRevision());
+            // The member that has confirmed the quorum may itself have diverged.
+            awaitVoter(Math.max(quorum.getRevision(), member.history().latest().revision()));
           }
         });
   }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination.counter;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * Remembers how far a counter has come, and decides whether a lower number is the work of a restore
@@ -18,15 +19,26 @@ public final class HighWaterMark {
   private enum Cause {
     NOT_CHECKED,
     RESTORE,
-    /** etcd has compacted the mark's revision, as it also does in a restore. */
+    /** etcd has compacted the mark's revision, as it also does in a restore that goes unnoticed. */
     UNKNOWN
   }
 
+  private final IntSupplier storeEpoch;
   private CounterState mark = CounterState.MISSING;
+  private int markEpoch;
   private Cause cause = Cause.NOT_CHECKED;
 
   // The application lowers this counter, so the results of add are not IDs.
   private boolean isTotal;
+
+  /**
+   * Creates a mark that is not set.
+   *
+   * @param storeEpoch returns a number that changes when the client notices a restore
+   */
+  public HighWaterMark(IntSupplier storeEpoch) {
+    this.storeEpoch = storeEpoch;
+  }
 
   /** Returns whether the counter's key is known to have existed. */
   public boolean isSet() {
@@ -82,7 +94,9 @@ public final class HighWaterMark {
 
   /** Records that etcd has compacted {@link #revision}. */
   public void historyCompacted(CounterState current) {
-    if (mark.hasLease() && !current.createRevision().equals(mark.createRevision())) {
+    if (markEpoch != storeEpoch.getAsInt()) {
+      cause = Cause.RESTORE;
+    } else if (mark.hasLease() && !current.createRevision().equals(mark.createRevision())) {
       moveTo(current); // the key was meant to expire
     } else {
       cause = Cause.UNKNOWN;
@@ -110,6 +124,7 @@ public final class HighWaterMark {
 
   private void moveTo(CounterState state) {
     mark = state;
+    markEpoch = storeEpoch.getAsInt();
     cause = Cause.NOT_CHECKED;
   }
 }

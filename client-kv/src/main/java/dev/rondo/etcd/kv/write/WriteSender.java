@@ -38,7 +38,7 @@ public record WriteSender(Calls calls, Guards guards) {
   }
 
   /** Returns whether writes are exactly-once, by the application's choice or because of a proxy. */
-  static boolean needsSlot(Calls calls) {
+  public static boolean needsSlot(Calls calls) {
     CallSettings settings = calls.settings();
     return settings.isExactlyOnce()
         || (settings.needsSlotBehindProxy() && calls.route() == Route.PROXY);

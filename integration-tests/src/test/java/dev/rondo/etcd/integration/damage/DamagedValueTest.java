@@ -199,12 +199,12 @@ class DamagedValueTest {
 
       etcd.maintenance().disarm(new Alarm(MemberId.of(cluster.member(0).id()), AlarmType.CORRUPT));
 
+      assertThat(price(etcd)).isEqualTo(PRICE);
       await()
           .until(
               () ->
                   cache.state() == CacheState.ACTIVE && etcd.maintenance().knownAlarms().isEmpty());
       assertThat(price(cache)).isEqualTo(PRICE);
-      assertThat(price(etcd)).isEqualTo(PRICE);
     }
   }
 }

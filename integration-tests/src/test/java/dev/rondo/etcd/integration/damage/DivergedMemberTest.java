@@ -64,13 +64,17 @@ class DivergedMemberTest {
 
   /** The member that gets this transaction rejects it for its get, but the others apply it. */
   private void payAtAllMembersButOne() {
+    payAtAllMembersBut(diverged);
+  }
+
+  private static void payAtAllMembersBut(EtcdMember omitted) {
     var future = WireMember.get("order").toBuilder().setRevision(1_000);
     TxnRequest txn =
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestPut(WireMember.put("order", "paid")))
             .addSuccess(RequestOp.newBuilder().setRequestRange(future))
             .build();
-    try (WireMember member = WireMember.of(diverged.endpoint())) {
+    try (WireMember member = WireMember.of(omitted.endpoint())) {
       assertThatThrownBy(() -> member.kv().txn(txn)).hasMessageContaining("future revision");
     }
   }
@@ -107,6 +111,31 @@ class DivergedMemberTest {
                       .filteredOn(member -> member.verdict().name().equals("CORRUPT"))
                       .extracting(member -> member.id().orElseThrow())
                       .containsExactly(id));
+    }
+  }
+
+  @Test
+  void theMajorityWinsIfOneMemberIsAhead() {
+    EtcdMember ahead = cluster.followers().get(1);
+    try (Etcd etcd = client().build()) {
+      await().until(() -> AllConnected.of(etcd.connection()));
+      payAtAllMembersBut(diverged);
+      payAtAllMembersBut(cluster.leader());
+
+      await()
+          .untilAsserted(
+              () -> {
+                order(etcd);
+                assertThat(etcd.connection().members())
+                    .filteredOn(member -> member.verdict().name().equals("CORRUPT"))
+                    .extracting(member -> member.id().orElseThrow())
+                    .containsExactly(MemberId.of(ahead.id()));
+              });
+
+      for (int i = 0; i < 20; i++) {
+        etcd.kv().put("key", "");
+        assertThat(etcd.kv().get("order").orElseThrow().version()).isEqualTo(2);
+      }
     }
   }
 

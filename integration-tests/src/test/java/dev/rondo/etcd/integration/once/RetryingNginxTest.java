@@ -37,6 +37,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -253,19 +254,41 @@ class RetryingNginxTest {
       alice.kv().with(call -> call.exactlyOnce(false)).put("a/key", "");
       alice.kv().with(call -> call.idempotent(true)).put("a/key", "");
       alice.coordination().lock("a/lock").acquire(PATIENCE).close();
-      alice.coordination().election("a/election").campaign("me", PATIENCE).close();
+      try (var leadership = alice.coordination().election("a/election").campaign("me", PATIENCE)) {
+        leadership.proclaim("still me");
+      }
       try (Client client = bridge.build()) {
         assertThatThrownBy(() -> client.getKVClient().put(bytes("a/key"), bytes("")).join())
             .hasStackTraceContaining("-Drondo.jetcd.exactlyOnce=false");
         long lease = client.getLeaseClient().grant(60).join().getID();
         var lock = client.getLockClient();
         lock.unlock(lock.lock(bytes("a/lock"), lease).join().getKey()).join();
+        var election = client.getElectionClient();
+        var leader = election.campaign(bytes("a/election"), lease, bytes("me")).join().getLeader();
+        election.proclaim(leader, bytes("still me")).join();
       }
       try (var off = SystemProperty.set("rondo.jetcd.exactlyOnce", "false");
           Client client = bridge.build()) {
         client.getKVClient().put(bytes("a/key"), bytes("")).join();
       }
       assertThat(alice.kv().get("a/key").orElseThrow().version()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void withoutAProxyTheFirstTransactionOfAClientHasRoomForAllOperations() {
+    try (EtcdCluster direct = EtcdBackend.any().cluster().proxied().start()) {
+      direct.member(0).proxy().delay(Duration.ofMillis(100)); // the body runs before the connect
+      try (Etcd etcd = Etcd.builder().endpoints(direct.endpoints()).build()) {
+        etcd.kv()
+            .transact(
+                txn -> {
+                  IntStream.range(0, 128).forEach(i -> txn.put("key" + i, ""));
+                  return true;
+                });
+
+        assertThat(etcd.kv().get("key127")).isPresent();
+      }
     }
   }
 

@@ -14,6 +14,7 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.kv.CompactResponse;
 import io.etcd.jetcd.kv.DeleteResponse;
@@ -185,12 +186,21 @@ final class BridgedKv implements KV {
     Function<io.etcd.jetcd.api.TxnResponse, TxnResponse> result =
         response -> new TxnResponse(response, namespace);
     return isReadOnly(txn)
-        ? calls.call(READ_TXN, txn, result)
+        ? calls.call(isSerializable(txn) ? READ_TXN.unchecked() : READ_TXN, txn, result)
         : converted(option.isAutoRetry()).txn(txn, result);
   }
 
+  /** A member answers such a transaction from its local data, so its revision may be outdated. */
+  private static boolean isSerializable(TxnRequest txn) {
+    return operations(txn).allMatch(op -> op.getRequestRange().getSerializable());
+  }
+
+  private static Stream<RequestOp> operations(TxnRequest txn) {
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
+  }
+
   private static boolean isReadOnly(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+    return operations(txn)
         .allMatch(
             op -> op.hasRequestRange() || (op.hasRequestTxn() && isReadOnly(op.getRequestTxn())));
   }

@@ -165,7 +165,10 @@ public final class Queues {
   public CompletableFuture<TxnResult> update(Bytes key, Revision created, Bytes value) {
     return key.isEmpty()
         ? emptyKey()
-        : context.kvWithTimeout().txn(QueueWait.update(key, created, value));
+        : context
+            .kvWithTimeout()
+            .with(call -> call.queueUpdate(true))
+            .txn(QueueWait.update(key, created, value));
   }
 
   private static <T> CompletableFuture<T> emptyKey() {

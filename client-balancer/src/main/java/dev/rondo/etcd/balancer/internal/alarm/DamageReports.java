@@ -80,8 +80,16 @@ public final class DamageReports {
     return hasAlarm() && accused.stream().anyMatch(member -> member.value() == memberId);
   }
 
+  public boolean hasDiverged(long memberId) {
+    return !diverged.isEmpty() && diverged.contains(memberId);
+  }
+
+  /** Returns how many members would have diverged if this member had too. */
+  public int countDivergedWith(long memberId) {
+    return diverged.size() + (hasDiverged(memberId) ? 0 : 1);
+  }
+
   public boolean isSuspect(long memberId) {
-    return memberId != 0
-        && (hasAlarmFor(memberId) || (!diverged.isEmpty() && diverged.contains(memberId)));
+    return memberId != 0 && (hasAlarmFor(memberId) || hasDiverged(memberId));
   }
 }

@@ -20,6 +20,9 @@ public final class CallObservers {
    * because this package cannot depend on that type.
    */
   public interface ObservedConnection {
+    /** Returns how often the client has found etcd's store replaced, for example by a restore. */
+    int storeEpoch();
+
     /** Returns the connection's observers. */
     CallObservers observers();
 

@@ -40,7 +40,7 @@ public record TransactScope(
    * writes.
    */
   int commitLimit() {
-    int slot = WriteSender.mayNeedSlot(calls) ? SLOT_OPERATIONS : 0;
+    int slot = WriteSender.needsSlot(calls) ? SLOT_OPERATIONS : 0;
     return calls.writeSettings().maxTxnOps() - guards.compares().size() - slot;
   }
 
