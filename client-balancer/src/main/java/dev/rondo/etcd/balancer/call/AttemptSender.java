@@ -423,13 +423,25 @@ final class AttemptSender<Q, R> {
         losses = before + 1;
       }
       if (!status.isOk() && (response == null || endOfStream == null)) {
-        callback.ended(null, counted(AttemptFailure.of(status, attempt, request), attempt));
+        errorReceived(AttemptFailure.of(status, attempt, request));
       } else if (response == null) {
         Status empty =
             Status.INTERNAL.withDescription("the server ended the call without a response");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
         received(response);
+      }
+    }
+
+    private void errorReceived(AttemptFailure failure) {
+      if (calls.context().mayBeForeign(failure)) {
+        reject(
+            Code.CLUSTER_ID_MISMATCH,
+            "the endpoint also leads to another cluster, which may have sent the error \""
+                + failure.detail()
+                + "\". Check the backends of the proxy or load balancer");
+      } else {
+        callback.ended(null, counted(failure, attempt));
       }
     }
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
@@ -58,7 +59,24 @@ public record CallContext(
 
   /** Records who has answered an attempt, and returns false if that was another cluster. */
   boolean isOwnCluster(CallAttempt attempt, ResponseHeader header) {
-    return attempt.respondedBy(header) && !channel.cluster().isOtherThan(header.getClusterId());
+    if (attempt.respondedBy(header) && !channel.cluster().isOtherThan(header.getClusterId())) {
+      return true;
+    }
+    MemberKey member = attempt.member();
+    if (member != null) {
+      channel.cluster().foreignResponses().add(member.endpoint(), scheduler.nanoTime());
+    }
+    return false;
+  }
+
+  /** Returns whether the error with which an attempt has failed may be from another cluster. */
+  boolean mayBeForeign(AttemptFailure failure) {
+    MemberKey member = failure.member();
+    return member != null
+        && channel
+            .cluster()
+            .foreignResponses()
+            .mayHaveSent(member.endpoint(), failure.code(), scheduler.nanoTime());
   }
 
   DamageReports damage() {

@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
 import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
@@ -52,6 +53,7 @@ final class ResponseCheck<Q, R> {
   private static final Duration CONNECT_POLL = Duration.ofMillis(50);
 
   private static final int MAX_CONNECT_POLLS = 20;
+  private static final Duration MIN_MEMBER_TIMEOUT = Duration.ofSeconds(1);
 
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
@@ -158,8 +160,7 @@ final class ResponseCheck<Q, R> {
             .filter(each -> !damage.isSuspect(header(each).getMemberId()))
             .toList();
     boolean isSound = unsuspected.size() == 1 && !damage.hasClusterAlarm();
-    // Half of the time is kept back, so that one slow member cannot use it up.
-    Calls timed = calls.followUp().within(Duration.ofNanos(nanosLeft() / 2));
+    Calls timed = calls.followUp().within(memberTimeout());
     Calls member =
         others
             .next(timed, id -> !damage.isSuspect(id))
@@ -179,6 +180,16 @@ final class ResponseCheck<Q, R> {
     } else {
       failAsCorrupt();
     }
+  }
+
+  /**
+   * Returns how long one member may take, so that a frozen member leaves time to ask the others.
+   * The result grows with the time that the call has taken so far, because the read may be large.
+   */
+  private Duration memberTimeout() {
+    long left = nanosLeft();
+    Duration enough = MIN_MEMBER_TIMEOUT.plusNanos(calls.timeoutNanos() - left);
+    return Durations.min(enough, Duration.ofNanos(left / 2));
   }
 
   /** Only a member that has answered the read is certain to have applied the alarm. */

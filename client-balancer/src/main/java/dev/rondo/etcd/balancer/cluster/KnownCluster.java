@@ -48,6 +48,7 @@ public final class KnownCluster {
 
   private final DamageReports damage = new DamageReports();
   private final RestoreDetector store = new RestoreDetector(damage::hasDiverged);
+  private final ForeignResponses foreignResponses = new ForeignResponses();
   private volatile LeaderTracker leader = new LeaderTracker();
   private volatile boolean areReadTxnsSafe;
   private volatile boolean doAllMembersCheckGets;
@@ -83,6 +84,10 @@ public final class KnownCluster {
   /** Returns what the client knows about members with damaged data. */
   public DamageReports damage() {
     return damage;
+  }
+
+  public ForeignResponses foreignResponses() {
+    return foreignResponses;
   }
 
   public LeaderTracker leader() {
@@ -261,6 +266,7 @@ public final class KnownCluster {
       formerWitnesses.clear();
       alwaysForeign.clear();
       foreignIds.clear();
+      foreignResponses.clear();
       setAlarms(List.of());
     }
     id = clusterId;

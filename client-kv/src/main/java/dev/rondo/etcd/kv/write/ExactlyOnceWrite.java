@@ -98,7 +98,8 @@ final class ExactlyOnceWrite {
     GuardedTxn guarded = slot.guard(txn, guards, calls);
     int maxSize = calls.writeSettings().maxTxnOps();
     int size = GuardedTxn.size(guarded.request());
-    if (size > maxSize) {
+    // If only a proxy calls for the slot, the application has had no reason to set maxTxnOps.
+    if (size > maxSize && calls.settings().isExactlyOnce()) {
       notApplied(
           slot,
           caller.notApplied(
@@ -107,8 +108,7 @@ final class ExactlyOnceWrite {
                   + size
                   + " operations, but maxTxnOps is "
                   + maxSize
-                  + ". Split it, or "
-                  + optOut()));
+                  + ". Split it, or send it without exactlyOnce"));
     } else if (caller.isDone() || pool.isClosed()) {
       notApplied(slot, clientClosed());
     } else if (slot.revision() == 0) {
@@ -164,11 +164,16 @@ final class ExactlyOnceWrite {
             .formatted(needs, optOut());
   }
 
-  /** Returns the advice on how to send this write without a slot. */
+  /** Returns the start of the message for a write that etcd has rejected. */
+  private String aboutRejection(EtcdException rejection) {
+    return rejection.code() == Code.TOO_MANY_OPS && !calls.settings().isExactlyOnce()
+        ? "behind a proxy, the client adds up to two operations to make a write exactly-once. To"
+            + " avoid them, %s: ".formatted(optOut())
+        : "";
+  }
+
+  /** Returns the advice on how to send writes through a proxy without a slot. */
   private String optOut() {
-    if (calls.settings().isExactlyOnce()) {
-      return "send it without exactlyOnce";
-    }
     return "turn off the proxy's retries and set "
         + (calls.settings().isDropIn() ? "-Drondo.jetcd.exactlyOnce=false" : "exactlyOnce(false)");
   }
@@ -259,7 +264,7 @@ final class ExactlyOnceWrite {
         pool.release(reading.next());
         appliedEarlier(reading);
       }
-      case VOID -> notApplied(reading.next(), caller.notApplied("", last));
+      case VOID -> notApplied(reading.next(), caller.notApplied(aboutRejection(last), last));
       case UNCHANGED, LOST -> slotLost(slot, last);
     }
   }
@@ -361,7 +366,7 @@ final class ExactlyOnceWrite {
     }
   }
 
-  private static boolean hasPut(TxnRequest txn) {
+  static boolean hasPut(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
         .anyMatch(op -> op.hasRequestPut() || hasPut(op.getRequestTxn()));
   }

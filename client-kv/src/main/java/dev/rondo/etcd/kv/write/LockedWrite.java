@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -48,7 +49,14 @@ final class LockedWrite {
         caller.step(caller.calls().call(rpc, lock.rewrite(revision), Function.identity())),
         // If the key has already changed, the write's guard fails, and the key is read.
         response -> send(response.getSucceeded() ? keyWritten(response) : revision),
-        failure -> caller.fail(caller.notApplied("", failure)));
+        failure -> {
+          // A full store rejects the rewrite, but deletes are needed to free space.
+          if (FailureCodes.hasCode(failure, Code.NO_SPACE) && !ExactlyOnceWrite.hasPut(txn)) {
+            send(revision);
+          } else {
+            caller.fail(caller.notApplied("", failure));
+          }
+        });
   }
 
   private long keyWritten(TxnResponse response) {
@@ -88,8 +96,7 @@ final class LockedWrite {
     } else if (known.code() == Code.GUARD_FAILED) {
       readLockKey(known);
     } else {
-      // A full store has answered, and would also reject the rewrite, and so all later deletes.
-      if (known.outcome() == WriteOutcome.UNKNOWN && known.code() != Code.NO_SPACE) {
+      if (known.outcome() == WriteOutcome.UNKNOWN) {
         lock.unanswered(sentAt);
       }
       caller.fail(failure);

@@ -9,6 +9,8 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
@@ -123,6 +125,28 @@ class ForeignBackendTest {
       }
     }
     return failures;
+  }
+
+  @Test
+  void theErrorsOfTheForeignBackendAreNotTakenForOurOwn() {
+    try (Nginx nginx = Nginx.start(own);
+        Etcd etcd = Etcd.builder().endpoints(nginx.endpoint()).build()) {
+      etcd.kv().put("key", "");
+      etcd.kv().put("key", "");
+      Revision beyondTheForeignCluster = etcd.kv().put("key", "").header().revision();
+      leadLastEndpointToTheForeignCluster();
+      assertThat(putAndCheck(key -> etcd.kv().put(key, ""), EtcdException.class)).isNotEmpty();
+
+      for (int i = 0; i < CALLS; i++) {
+        assertThat(etcd.kv().get("key", get -> get.revision(beyondTheForeignCluster))).isPresent();
+        LeaseId lease = ownDirectly.leases().grant(PATIENCE).id();
+        try {
+          etcd.leases().revoke(lease);
+        } catch (EtcdException e) {
+          assertThat(e.code()).isEqualTo(Code.CLUSTER_ID_MISMATCH);
+        }
+      }
+    }
   }
 
   @Test

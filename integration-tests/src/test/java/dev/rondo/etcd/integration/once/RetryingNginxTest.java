@@ -17,6 +17,7 @@ import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.TcpProxy;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -272,6 +274,24 @@ class RetryingNginxTest {
         client.getKVClient().put(bytes("a/key"), bytes("")).join();
       }
       assertThat(alice.kv().get("a/key").orElseThrow().version()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void etcdDecidesHowLargeATransactionMayBe() {
+    try (EtcdCluster large = EtcdBackend.any().cluster().flag("--max-txn-ops=200").start();
+        Nginx front = Nginx.start(large);
+        Etcd etcd = Etcd.builder().endpoints(front.endpoint()).build()) {
+      IntFunction<Txn> puts =
+          count ->
+              Txn.of(
+                  IntStream.range(0, count)
+                      .mapToObj(i -> dev.rondo.etcd.kv.Op.put("key" + i, ""))
+                      .toArray(dev.rondo.etcd.kv.Op[]::new));
+
+      assertThat(etcd.kv().txn(puts.apply(199)).succeeded()).isTrue();
+      assertThatThrownBy(() -> etcd.kv().txn(puts.apply(200)))
+          .hasMessageContainingAll("exactlyOnce(false)", "too many operations");
     }
   }
 

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -280,6 +281,20 @@ class CorruptAlarmTest {
 
       assertThat(directory.status().state()).isEqualTo(DirectoryStatus.State.ACTIVE);
       assertThat(starts).singleElement().isEqualTo(cache.snapshot());
+    }
+  }
+
+  @Test
+  void aFrozenMemberDelaysTheSecondReadOnlyBriefly() {
+    try (Etcd etcd = connect()) {
+      var kv = etcd.kv().async().with(call -> call.timeout(ofMinutes(9)));
+      cluster.consensus().raiseCorruptAlarm(0);
+      readFor(etcd, ONE_CHECK);
+
+      cluster.followers().get(0).freeze();
+      var reads = Stream.generate(() -> kv.get("key")).limit(9).toList();
+
+      assertThat(cluster.time(() -> reads.forEach(cluster::await))).isLessThan(ofSeconds(2));
     }
   }
 

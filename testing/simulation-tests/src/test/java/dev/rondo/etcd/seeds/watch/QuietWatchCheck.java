@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RecoveryCheck;
 import dev.rondo.etcd.seeds.run.RunContext;
@@ -44,8 +45,13 @@ public final class QuietWatchCheck {
       run.cluster.runUntil(
           "the quiet watch has its change or ends",
           () -> watch.end().isPresent() || watch.revision().compareTo(change) >= 0);
+      // The new connections can reveal an earlier restore, by the members' Raft indexes.
+      boolean isRestored = run.history.wasRestoredSince(0);
       run.check(
-          watch.end().isEmpty(),
+          watch
+              .end()
+              .filter(end -> !(isRestored && end instanceof WatchEnd.StoreReplaced))
+              .isEmpty(),
           "a planned move has ended a watch of %s: %s",
           application,
           watch.end());
