@@ -217,9 +217,12 @@ public final class ClusterAdmission {
     }
   }
 
-  /** Records that two clusters have responded on one connection to this endpoint. */
-  public void mayLeadToSeveralClusters(Endpoint endpoint) {
-    sharedEndpoints.put(endpoint, 0);
+  /**
+   * Records that two clusters have responded on one connection to this endpoint. Returns false if
+   * that has happened before.
+   */
+  public boolean addSharedEndpoint(Endpoint endpoint) {
+    return sharedEndpoints.put(endpoint, 0) == null;
   }
 
   /** Returns whether the final check before a switch is waiting for an attempt at this endpoint. */
@@ -436,6 +439,7 @@ public final class ClusterAdmission {
   private void choose(long clusterId) {
     endVote();
     finalCheck = null;
+    sharedEndpoints.clear();
     long before = cluster.id();
     cluster.choose(clusterId);
     if (before != 0 && before != clusterId) {

@@ -226,12 +226,20 @@ public final class EndpointPool implements SearchedEndpoint {
     spare.forEach(member -> member.connection().drain(NOT_NEEDED));
   }
 
-  /** Called when a second cluster has responded on a connection, which only a proxy can cause. */
+  /**
+   * Called when a second cluster has responded on a connection, which only a proxy can cause. The
+   * first time, the pool reconnects, because the cluster may have been replaced. If it happens
+   * again, the pool keeps the connection: each reconnect sends the same number of requests, so a
+   * round-robin proxy could pass every retry of a call to the same foreign backend.
+   */
   void onOtherCluster(EndpointConnection connection) {
-    if (memberOf(connection).isPresent()) {
-      context.admission().mayLeadToSeveralClusters(endpoint);
+    boolean isShared =
+        memberOf(connection).isPresent() && !context.admission().addSharedEndpoint(endpoint);
+    if (isShared && !connection.leadsOnlyToOtherCluster()) {
+      onL7BalancerDetected(connection);
+    } else {
+      drop(connection, EndpointConnection.OTHER_CLUSTER);
     }
-    drop(connection, EndpointConnection.OTHER_CLUSTER);
   }
 
   /**

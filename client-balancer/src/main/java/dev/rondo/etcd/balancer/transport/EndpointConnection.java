@@ -53,7 +53,7 @@ public final class EndpointConnection {
   /** Why a connection, a stream or a probe has ended after a response from another cluster. */
   public static final Status OTHER_CLUSTER =
       Status.UNAVAILABLE.withDescription(
-          "a response on this connection came from a different cluster; reconnecting");
+          "a response on this connection came from a different cluster");
 
   private static final Status CHANNEL_ENDED =
       Status.UNAVAILABLE.withDescription(
@@ -85,6 +85,7 @@ public final class EndpointConnection {
   private volatile Runnable onOtherMember = () -> {};
   private volatile Runnable onOtherCluster = () -> {};
   private final AtomicInteger responsesToRuleOutBalancer = new AtomicInteger();
+  private final AtomicInteger foreignResponsesInARow = new AtomicInteger();
   private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
   private volatile long firstMemberId; // from the first response that has one; 0 until then
   private volatile long firstClusterId; // from the first response that has one; 0 until then
@@ -164,15 +165,18 @@ public final class EndpointConnection {
    * different cluster.
    *
    * @return false if the response is from another cluster than the connection's first response. The
-   *     caller must then discard the response, and the client replaces the connection
+   *     caller must then discard the response
    */
   public boolean respondedBy(ResponseHeader header) {
     long clusterId = header.getClusterId();
     if (firstClusterId == 0) {
       firstClusterId = clusterId;
     } else if (clusterId != firstClusterId && clusterId != 0) {
+      foreignResponsesInARow.incrementAndGet();
       onOtherCluster.run();
       return false;
+    } else if (clusterId != 0 && foreignResponsesInARow.get() != 0) {
+      foreignResponsesInARow.set(0);
     }
     if (header.getRaftTerm() > term) {
       term = header.getRaftTerm();
@@ -187,6 +191,11 @@ public final class EndpointConnection {
       onOtherMember.run();
     }
     return true;
+  }
+
+  /** Returns whether so many consecutive responses were foreign that all further ones may be. */
+  public boolean leadsOnlyToOtherCluster() {
+    return foreignResponsesInARow.get() >= RESPONSES_TO_RULE_OUT_BALANCER;
   }
 
   /** Returns the highest Raft term in the response headers on this connection. */

@@ -110,6 +110,10 @@ class ForeignBackendTest {
       assertThat(events)
           .noneMatch(ConnectionEvent.StoreReplaced.class::isInstance)
           .noneMatch(ConnectionEvent.ClusterChanged.class::isInstance);
+      assertThat(events)
+          .as("a reconnect for each foreign response can stay in step with the round robin")
+          .filteredOn(ConnectionEvent.Disconnected.class::isInstance)
+          .hasSizeLessThanOrEqualTo(1);
     }
   }
 
