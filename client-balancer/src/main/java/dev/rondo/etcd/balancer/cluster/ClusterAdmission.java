@@ -217,12 +217,9 @@ public final class ClusterAdmission {
     }
   }
 
-  /**
-   * Records that two clusters have responded on one connection to this endpoint. Returns false if
-   * that has happened before.
-   */
-  public boolean addSharedEndpoint(Endpoint endpoint) {
-    return sharedEndpoints.put(endpoint, 0) == null;
+  /** Records that two clusters have responded on one connection to this endpoint. */
+  public void mayLeadToSeveralClusters(Endpoint endpoint) {
+    sharedEndpoints.put(endpoint, 0);
   }
 
   /** Returns whether the final check before a switch is waiting for an attempt at this endpoint. */
@@ -439,7 +436,6 @@ public final class ClusterAdmission {
   private void choose(long clusterId) {
     endVote();
     finalCheck = null;
-    sharedEndpoints.clear();
     long before = cluster.id();
     cluster.choose(clusterId);
     if (before != 0 && before != clusterId) {

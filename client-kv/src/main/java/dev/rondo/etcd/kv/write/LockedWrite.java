@@ -3,7 +3,6 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -49,14 +48,7 @@ final class LockedWrite {
         caller.step(caller.calls().call(rpc, lock.rewrite(revision), Function.identity())),
         // If the key has already changed, the write's guard fails, and the key is read.
         response -> send(response.getSucceeded() ? keyWritten(response) : revision),
-        failure -> {
-          // A full store rejects the rewrite, but deletes are needed to free space.
-          if (FailureCodes.hasCode(failure, Code.NO_SPACE) && !ExactlyOnceWrite.hasPut(txn)) {
-            send(revision);
-          } else {
-            caller.fail(caller.notApplied("", failure));
-          }
-        });
+        failure -> caller.fail(caller.notApplied("", failure)));
   }
 
   private long keyWritten(TxnResponse response) {
@@ -96,7 +88,8 @@ final class LockedWrite {
     } else if (known.code() == Code.GUARD_FAILED) {
       readLockKey(known);
     } else {
-      if (known.outcome() == WriteOutcome.UNKNOWN) {
+      // A full store has answered, and would also reject the rewrite, and so all later deletes.
+      if (known.outcome() == WriteOutcome.UNKNOWN && known.code() != Code.NO_SPACE) {
         lock.unanswered(sentAt);
       }
       caller.fail(failure);

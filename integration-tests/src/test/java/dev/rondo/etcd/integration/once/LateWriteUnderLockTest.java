@@ -12,8 +12,6 @@ import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.RequestCounter;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +27,9 @@ class LateWriteUnderLockTest extends OneMember {
           sent -> sent instanceof TxnRequest txn && txn.getCompareCount() > 0);
 
   private Etcd connectWithDefaults() {
-    return connectWithDefaults(member.cluster());
-  }
-
-  private Etcd connectWithDefaults(EtcdCluster cluster) {
     var losing = new LostResponses(method -> method.equals("Txn") && losesResponses.get());
     return Etcd.builder()
-        .endpoints(cluster.endpoints())
+        .endpoints(member.cluster().endpoints())
         .grpc(GrpcTuning.builder().interceptor(losing).interceptor(txns).build())
         .build();
   }
@@ -74,27 +68,6 @@ class LateWriteUnderLockTest extends OneMember {
         assertThat(version("key")).isEqualTo(version);
         assertThat(held.confirm()).isTrue();
       }
-    }
-  }
-
-  @Test
-  void aFullStoreStillAcceptsDeletesAfterAnUnansweredWrite() {
-    try (EtcdCluster full =
-            EtcdBackend.ofVersions("3.5 or newer", version -> version.isAtLeast(3, 5))
-                .get(0)
-                .cluster()
-                .quota(200_000)
-                .start();
-        Etcd client = connectWithDefaults(full);
-        HeldLock held = client.coordination().lock("lock").acquire(PATIENCE)) {
-      client.kv().put("key", "");
-      var unused = unanswered(() -> held.kv().delete("other"));
-      assertThatThrownBy(() -> client.kv().put("large", "x".repeat(300_000)))
-          .hasMessageContaining("space");
-
-      held.kv().delete("key");
-
-      assertThat(client.kv().get("key")).isEmpty();
     }
   }
 

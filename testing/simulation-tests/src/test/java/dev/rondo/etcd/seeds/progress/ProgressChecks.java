@@ -11,6 +11,7 @@ import dev.rondo.etcd.seeds.fault.OutageTracker;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -161,7 +162,7 @@ public final class ProgressChecks {
                             - TimeUnit.MILLISECONDS.toNanos(
                                 Math.max(ManualTimes.RECONNECT, times.delay(promise, fault)))))
             .toList();
-    return needsOnlyLeader(promise) && sparesLeader(met) ? List.of() : met;
+    return needsOnlyLeader(promise) && sparesLeader(met, since) ? List.of() : met;
   }
 
   private boolean needsOnlyLeader(Promise promise) {
@@ -171,11 +172,18 @@ public final class ProgressChecks {
         && client.hasTimes();
   }
 
-  private boolean sparesLeader(List<LoggedFault> met) {
+  private boolean sparesLeader(List<LoggedFault> met, long since) {
     return cluster
         .consensus()
         .leader()
         .filter(leader -> met.stream().noneMatch(fault -> fault.concerns(leader)))
+        .filter(leader -> hadFound(leader.id(), since))
         .isPresent();
+  }
+
+  /** Behind an L4 load balancer, writes go to a follower until the search has found the leader. */
+  private boolean hadFound(long member, long time) {
+    return client.front() != Addressing.CONNECTIONS
+        || knowsLineSince.getOrDefault(member, Long.MAX_VALUE) <= time;
   }
 }
