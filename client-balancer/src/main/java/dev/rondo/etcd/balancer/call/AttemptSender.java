@@ -62,6 +62,8 @@ final class AttemptSender<Q, R> {
   private volatile int attempts;
   private volatile int losses; // attempts that the cluster seemed to have lost; see PendingWrite
   private volatile int evictions;
+  private volatile @Nullable Code doubtedError; // see isDoubted()
+  private volatile int timesDoubted; // consecutive attempts with that error
   private volatile FailedAttempts failures = FailedAttempts.NONE;
   private volatile @Nullable Predicate<Code> retryLimit; // created by the first counted failure
   private volatile boolean isRetryLimitReached;
@@ -434,7 +436,7 @@ final class AttemptSender<Q, R> {
     }
 
     private void errorReceived(AttemptFailure failure) {
-      if (calls.context().mayBeForeign(failure)) {
+      if (isDoubted(failure)) {
         reject(
             Code.CLUSTER_ID_MISMATCH,
             "the endpoint also leads to another cluster, which may have sent the error \""
@@ -443,6 +445,17 @@ final class AttemptSender<Q, R> {
       } else {
         callback.ended(null, counted(failure, attempt));
       }
+    }
+
+    /** An error that keeps recurring comes from every backend, and so from the client's cluster. */
+    private boolean isDoubted(AttemptFailure failure) {
+      if (!calls.context().mayBeForeign(failure)) {
+        return false;
+      }
+      int before = failure.code() == doubtedError ? timesDoubted : 0;
+      doubtedError = failure.code();
+      timesDoubted = before + 1;
+      return before < OtherMembers.REQUESTS_AT_BALANCER;
     }
 
     private void received(R message) {

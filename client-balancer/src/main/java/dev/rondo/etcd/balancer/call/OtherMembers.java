@@ -16,7 +16,7 @@ final class OtherMembers {
    * How many requests go to an L7 load balancer, which chooses the member itself. If it chooses at
    * random among three members, it misses a given member less than once in a hundred times.
    */
-  private static final int REQUESTS_AT_BALANCER = 12;
+  static final int REQUESTS_AT_BALANCER = 12;
 
   private final CallContext context;
   private final long responder;

@@ -53,7 +53,7 @@ final class ResponseCheck<Q, R> {
   private static final Duration CONNECT_POLL = Duration.ofMillis(50);
 
   private static final int MAX_CONNECT_POLLS = 20;
-  private static final Duration MIN_MEMBER_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MIN_MEMBER_TIMEOUT = Duration.ofSeconds(5);
 
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;

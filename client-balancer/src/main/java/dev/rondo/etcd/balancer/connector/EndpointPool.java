@@ -41,6 +41,8 @@ import org.slf4j.Logger;
 public final class EndpointPool implements SearchedEndpoint {
   private static final Logger log = ConnectionLog.get();
 
+  private static final long REPEAT_WINDOW = Duration.ofSeconds(10).toNanos();
+
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription(
           "the connection is not needed, because another connection is used instead");
@@ -81,6 +83,7 @@ public final class EndpointPool implements SearchedEndpoint {
   private @Nullable ConnectFailure searchFailure; // cleared when a member is added
   private Duration connectTime = Duration.ZERO;
   private boolean isOtherClusterLogged;
+  private @Nullable Long otherClusterAt; // see onOtherCluster()
 
   EndpointPool(Endpoint endpoint, BalancerContext context, PoolListener listener) {
     this.endpoint = endpoint;
@@ -228,18 +231,22 @@ public final class EndpointPool implements SearchedEndpoint {
 
   /**
    * Called when a second cluster has responded on a connection, which only a proxy can cause. The
-   * first time, the pool reconnects, because the cluster may have been replaced. If it happens
-   * again, the pool keeps the connection: each reconnect sends the same number of requests, so a
-   * round-robin proxy could pass every retry of a call to the same foreign backend.
+   * pool reconnects, because the cluster may have been replaced. If it happens again soon
+   * afterwards, the pool keeps its last connection: each reconnect sends the same number of
+   * requests, so a round-robin proxy could pass every retry of a call to the same foreign backend.
    */
   void onOtherCluster(EndpointConnection connection) {
-    boolean isShared =
-        memberOf(connection).isPresent() && !context.admission().addSharedEndpoint(endpoint);
-    if (isShared && !connection.leadsOnlyToOtherCluster()) {
-      onL7BalancerDetected(connection);
-    } else {
-      drop(connection, EndpointConnection.OTHER_CLUSTER);
+    if (memberOf(connection).isPresent()) {
+      context.admission().mayLeadToSeveralClusters(endpoint);
+      long now = context.timers().scheduler().nanoTime();
+      boolean isRepeated = otherClusterAt != null && now - otherClusterAt < REPEAT_WINDOW;
+      otherClusterAt = now;
+      if (isRepeated && members.size() == 1 && !connection.leadsOnlyToOtherCluster()) {
+        onL7BalancerDetected(connection);
+        return;
+      }
     }
+    drop(connection, EndpointConnection.OTHER_CLUSTER);
   }
 
   /**

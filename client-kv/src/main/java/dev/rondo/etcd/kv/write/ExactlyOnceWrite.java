@@ -366,7 +366,7 @@ final class ExactlyOnceWrite {
     }
   }
 
-  static boolean hasPut(TxnRequest txn) {
+  private static boolean hasPut(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
         .anyMatch(op -> op.hasRequestPut() || hasPut(op.getRequestTxn()));
   }

@@ -285,7 +285,7 @@ class CorruptAlarmTest {
   }
 
   @Test
-  void aFrozenMemberDelaysTheSecondReadOnlyBriefly() {
+  void aFrozenMemberDoesNotUseUpALongTimeout() {
     try (Etcd etcd = connect()) {
       var kv = etcd.kv().async().with(call -> call.timeout(ofMinutes(9)));
       cluster.consensus().raiseCorruptAlarm(0);
@@ -294,7 +294,20 @@ class CorruptAlarmTest {
       cluster.followers().get(0).freeze();
       var reads = Stream.generate(() -> kv.get("key")).limit(9).toList();
 
-      assertThat(cluster.time(() -> reads.forEach(cluster::await))).isLessThan(ofSeconds(2));
+      assertThat(cluster.time(() -> reads.forEach(cluster::await))).isLessThan(ofSeconds(6));
+    }
+  }
+
+  @Test
+  void aSlowMemberStillConfirmsARead() {
+    try (Etcd etcd = connect()) {
+      etcd.kv().put("key", "");
+      cluster.consensus().raiseCorruptAlarm(0);
+      readFor(etcd, ONE_CHECK);
+
+      cluster.followers().forEach(follower -> follower.delayClients(Duration.ofMillis(1_500)));
+
+      assertThat(etcd.kv().get("key")).isPresent();
     }
   }
 
