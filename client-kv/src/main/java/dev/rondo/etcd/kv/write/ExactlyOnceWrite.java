@@ -147,7 +147,8 @@ final class ExactlyOnceWrite {
   }
 
   private void createFailed(WriteSlot slot, Throwable failure) {
-    if (hasCode(failure, Code.LEASE_NOT_FOUND)) {
+    // Behind a proxy with a foreign backend, a missing lease is reported as a mismatch.
+    if (hasCode(failure, Code.LEASE_NOT_FOUND) || hasCode(failure, Code.CLUSTER_ID_MISMATCH)) {
       prepare(pool.replaceLost(slot));
       return;
     }

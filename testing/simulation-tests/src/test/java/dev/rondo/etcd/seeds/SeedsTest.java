@@ -49,8 +49,8 @@ class SeedsTest {
    * know; events that wait behind large responses after a stall; an election while a token is
    * replaced; a tick between two responses of a burst; a copy of a read that loses its race; a
    * login on a connection that was idle since an election; a stream that the client has paused;
-   * uploads that began before the first was answered; and watches that leave a dropped connection
-   * late, after a compaction or after a login.
+   * uploads that began before the first was answered; watches that leave a dropped connection late,
+   * after a compaction or after a login; and a slot whose lease a foreign backend has granted.
    */
   @ParameterizedTest
   @ValueSource(
@@ -65,7 +65,8 @@ class SeedsTest {
         5_004_690,
         6_002_924,
         15_000_057,
-        15_001_698
+        15_001_698,
+        125_000_052
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);
