@@ -17,7 +17,12 @@ public final class ForeignResponses {
 
   /** The errors from which callers draw conclusions about the stored data. */
   private static final Set<Code> ABOUT_DATA =
-      Set.of(Code.LEASE_NOT_FOUND, Code.KEY_NOT_FOUND, Code.COMPACTED, Code.FUTURE_REVISION);
+      Set.of(
+          Code.LEASE_NOT_FOUND,
+          Code.LEASE_EXIST,
+          Code.KEY_NOT_FOUND,
+          Code.COMPACTED,
+          Code.FUTURE_REVISION);
 
   private final Map<Endpoint, Long> seenAt = new ConcurrentHashMap<>();
 

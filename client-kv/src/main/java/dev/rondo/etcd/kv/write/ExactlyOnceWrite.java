@@ -147,8 +147,7 @@ final class ExactlyOnceWrite {
   }
 
   private void createFailed(WriteSlot slot, Throwable failure) {
-    // Behind a proxy with a foreign backend, a missing lease is reported as a mismatch.
-    if (hasCode(failure, Code.LEASE_NOT_FOUND) || hasCode(failure, Code.CLUSTER_ID_MISMATCH)) {
+    if (hasCode(failure, Code.LEASE_NOT_FOUND)) {
       prepare(pool.replaceLost(slot));
       return;
     }
