@@ -62,8 +62,8 @@ final class AttemptSender<Q, R> {
   private volatile int attempts;
   private volatile int losses; // attempts that the cluster seemed to have lost; see PendingWrite
   private volatile int evictions;
-  private volatile @Nullable Code doubtedError; // see isDoubted()
-  private volatile int timesDoubted; // consecutive attempts with that error
+  private volatile @Nullable Code lastError; // see isDoubted()
+  private volatile int lastErrorCount; // how often it has come with no other error in between
   private volatile FailedAttempts failures = FailedAttempts.NONE;
   private volatile @Nullable Predicate<Code> retryLimit; // created by the first counted failure
   private volatile boolean isRetryLimitReached;
@@ -447,15 +447,15 @@ final class AttemptSender<Q, R> {
       }
     }
 
-    /** An error that keeps recurring comes from every backend, and so from the client's cluster. */
+    /**
+     * Returns whether the error may be from another cluster. If many attempts have failed with this
+     * error and no other, the client's own cluster must have sent it too.
+     */
     private boolean isDoubted(AttemptFailure failure) {
-      if (!calls.context().mayBeForeign(failure)) {
-        return false;
-      }
-      int before = failure.code() == doubtedError ? timesDoubted : 0;
-      doubtedError = failure.code();
-      timesDoubted = before + 1;
-      return before < OtherMembers.REQUESTS_AT_BALANCER;
+      int before = failure.code() == lastError ? lastErrorCount : 0;
+      lastError = failure.code();
+      lastErrorCount = before + 1;
+      return before < OtherMembers.REQUESTS_AT_BALANCER && calls.context().mayBeForeign(failure);
     }
 
     private void received(R message) {

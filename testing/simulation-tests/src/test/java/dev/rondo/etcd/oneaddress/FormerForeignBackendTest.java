@@ -1,6 +1,7 @@
 package dev.rondo.etcd.oneaddress;
 
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,6 +47,23 @@ class FormerForeignBackendTest {
       assertThatThrownBy(() -> etcd.kv().get("key", get -> get.revision(old)))
           .isInstanceOfSatisfying(
               EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.COMPACTED));
+    }
+  }
+
+  @Test
+  void aForeignErrorIsNotAcceptedWhileTheOwnClusterHasNoLeader() {
+    try (Etcd etcd = process.connect(Etcd.builder())) {
+      etcd.kv().put("key", "1");
+      Revision beyondTheForeignCluster = etcd.kv().put("key", "2").header().revision();
+      meetForeignBackend(etcd);
+      process.addBackend(foreign.members().get(0));
+      cluster.members().forEach(member -> member.isolate());
+      var kv = etcd.kv().with(call -> call.timeout(ofSeconds(25)));
+      cluster.advance(ofSeconds(3));
+
+      assertThatThrownBy(() -> kv.get("key", get -> get.revision(beyondTheForeignCluster)))
+          .isInstanceOfSatisfying(
+              EtcdException.class, e -> assertThat(e.code()).isNotEqualTo(Code.FUTURE_REVISION));
     }
   }
 
