@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * plus the {@link ManualTimes} of each fault that it has met.
  */
 public final class ProgressChecks {
+  private static final long LEADER_SEARCH = TimeUnit.SECONDS.toNanos(1);
+
   private final SimulatedCluster cluster;
   private final EventLoop loop;
   private final FaultLog faults;
@@ -32,6 +34,7 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
+  private final long startedAt;
   private final Map<Long, Long> knowsLineSince = new HashMap<>(); // by member
 
   private @Nullable LoggedFault oldToken; // until the next login
@@ -41,6 +44,7 @@ public final class ProgressChecks {
       SimulatedCluster cluster, FaultLog faults, SimulatedProcess process, ClientTraits client) {
     this.cluster = cluster;
     this.loop = cluster.loop();
+    this.startedAt = loop.now();
     this.faults = faults;
     this.process = process;
     this.client = client;
@@ -181,9 +185,13 @@ public final class ProgressChecks {
         .isPresent();
   }
 
-  /** Behind an L4 load balancer, writes go to a follower until the search has found the leader. */
+  /**
+   * Behind an L4 load balancer, writes go to a follower until the search has found the leader. That
+   * excuses only the writes of a client that has just started.
+   */
   private boolean hadFound(long member, long time) {
     return client.front() != Addressing.CONNECTIONS
+        || time - startedAt > LEADER_SEARCH
         || knowsLineSince.getOrDefault(member, Long.MAX_VALUE) <= time;
   }
 }
