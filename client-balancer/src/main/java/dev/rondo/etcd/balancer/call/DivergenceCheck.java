@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DivergenceCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(1); // for each member
-
-  /** The size of the cluster to assume if fewer members are connected, as behind a proxy. */
-  private static final int USUAL_MEMBERS = 3;
 
   private final CallContext context;
   private final StorePosition begun;
@@ -86,7 +84,8 @@ public final class DivergenceCheck {
       askNext();
       return;
     }
-    int members = Math.max(USUAL_MEMBERS, context.channel().members().size());
+    // Behind a proxy, the client is not connected to each member.
+    int members = Math.max(SearchLimits.USUAL_VOTERS, context.channel().members().size());
     if (2 * context.damage().countDivergedWith(older.getMemberId()) > members) {
       context.history().observe(begun, older, /* isQuorumConfirmed= */ true); // clears the suspects
       diverged(header, older);

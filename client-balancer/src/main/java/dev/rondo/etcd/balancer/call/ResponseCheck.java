@@ -192,7 +192,10 @@ final class ResponseCheck<Q, R> {
     return Durations.min(enough, Duration.ofNanos(left / 2));
   }
 
-  /** Only a member that has answered the read is certain to have applied the alarm. */
+  /**
+   * Asks for the status of a member that has answered the read. Any other member might report no
+   * alarm only because it is lagging.
+   */
   private void checkWhetherDisarmed(Calls timed) {
     Calls member =
         responses.keySet().stream()

@@ -26,7 +26,7 @@ public final class MemberHealth {
     NONE,
     /** etcd has raised the {@code CORRUPT} alarm for the member. */
     ALARM,
-    /** The member has confirmed another revision than the other members. */
+    /** The member has confirmed a revision that differs from that of the other members. */
     DIVERGED
   }
 

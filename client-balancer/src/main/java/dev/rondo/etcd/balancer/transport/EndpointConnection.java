@@ -193,7 +193,7 @@ public final class EndpointConnection {
     return true;
   }
 
-  /** Returns whether so many consecutive responses were foreign that all further ones may be. */
+  /** Returns whether the last several responses have all come from another cluster. */
   public boolean leadsOnlyToOtherCluster() {
     return foreignResponsesInARow.get() >= RESPONSES_TO_RULE_OUT_BALANCER;
   }
