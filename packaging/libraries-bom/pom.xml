@@ -21,7 +21,7 @@
   <!-- Those of the parent POM, which LibrariesBomTest checks. For what is left out, see docs/decisions/library-range.md. -->
   <properties>
     <grpc.version>1.85.1</grpc.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>3.25.9</protobuf.version>
     <failsafe.version>3.3.2</failsafe.version>
     <guava.version>33.8.0-jre</guava.version>

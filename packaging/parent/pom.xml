@@ -20,8 +20,8 @@
   <properties>
     <!-- Libraries that ship; docs/decisions/library-range.md says how their versions are chosen. tcnative must be the version that this Netty was built with. -->
     <grpc.version>1.85.1</grpc.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <tcnative.version>2.0.85.Final</tcnative.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <protobuf.version>3.25.9</protobuf.version>
     <failsafe.version>3.3.2</failsafe.version>
     <guava.version>33.8.0-android</guava.version>
@@ -60,7 +60,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
 
     <!-- Libraries for tests. -->
-    <netty-pkitesting.version>4.2.21.Final</netty-pkitesting.version>
+    <netty-pkitesting.version>4.2.22.Final</netty-pkitesting.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
