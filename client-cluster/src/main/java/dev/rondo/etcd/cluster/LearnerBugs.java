@@ -36,7 +36,7 @@ final class LearnerBugs {
                     "member {} was promoted, but etcd {} does not store promotions where 3.6 reads"
                         + " them. After a direct upgrade to 3.6, promoted members are listed as"
                         + " learners again, and etcd may fail to start (etcd issue 19557, fixed in"
-                        + " 3.5.20 and 3.5.24). Upgrade all members to 3.5.24 or a later 3.5 release"
+                        + " 3.5.20 and 3.5.24). Upgrade all members to 3.5.26 or a later 3.5 release"
                         + " before you upgrade to 3.6",
                     promoted,
                     version));

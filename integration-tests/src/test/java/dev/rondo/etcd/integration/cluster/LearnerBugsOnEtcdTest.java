@@ -277,7 +277,7 @@ class LearnerBugsOnEtcdTest {
 
       assertThat(warnings(LOST_PROMOTION))
           .satisfiesExactly(
-              first -> assertThat(first).contains(added.member().id() + "", "3.5.16", "3.5.24"),
+              first -> assertThat(first).contains(added.member().id() + "", "3.5.16", "to 3.5.26"),
               second -> assertThat(second).contains(joined.id().toString()));
     }
   }
