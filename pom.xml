@@ -13,6 +13,7 @@
   <modules>
     <!-- The client, from the bottom up. Applications depend on "client". -->
     <module>client-wire</module>
+    <module>client-files</module>
     <module>client-api</module>
     <module>client-balancer</module>
     <module>client-kv</module>

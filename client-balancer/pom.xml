@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-client-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-wire</artifactId>
     </dependency>
     <dependency>

@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-client-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-wire</artifactId>
     </dependency>
     <dependency>

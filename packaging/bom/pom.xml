@@ -102,6 +102,11 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
+        <artifactId>rondo-client-files</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
         <artifactId>rondo-client-wire</artifactId>
         <version>${project.version}</version>
       </dependency>

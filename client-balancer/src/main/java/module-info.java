@@ -10,6 +10,7 @@ module dev.rondo.etcd.balancer {
   requires transitive io.grpc;
   requires transitive io.grpc.netty;
   requires dev.failsafe.core;
+  requires dev.rondo.etcd.files;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.dns;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer;
 
-import dev.rondo.etcd.balancer.internal.FileText;
+import dev.rondo.etcd.files.FileText;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -4,20 +4,22 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.internal.UrlText;
 import dev.rondo.etcd.api.internal.units.DurationText;
-import dev.rondo.etcd.balancer.credentials.CertificateFile;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.FileBacked;
-import dev.rondo.etcd.balancer.credentials.FilePassword;
-import dev.rondo.etcd.balancer.credentials.Identity;
-import dev.rondo.etcd.balancer.credentials.IdentityFiles;
-import dev.rondo.etcd.balancer.credentials.Pkcs12;
 import dev.rondo.etcd.balancer.grpc.NettySslContext;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.files.CertificateFile;
+import dev.rondo.etcd.files.FilePassword;
+import dev.rondo.etcd.files.Identity;
+import dev.rondo.etcd.files.IdentityFiles;
+import dev.rondo.etcd.files.Pkcs12;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -104,7 +106,9 @@ public final class Tls {
 
   /** Returns how often to check the files; empty if there are none, or if reloading is disabled. */
   Optional<Duration> reloadEvery() {
-    boolean hasFiles = trusted != null || identity != null;
+    boolean hasFiles =
+        (trusted != null && !trusted.files().isEmpty())
+            || (identity != null && !identity.files().isEmpty());
     return hasFiles && !reloadEvery.isZero() ? Optional.of(reloadEvery) : Optional.empty();
   }
 
@@ -181,6 +185,20 @@ public final class Tls {
       return trustOnly(FileBacked.read(all, contents -> CertificateFile.readAll(all, contents)));
     }
 
+    /**
+     * Trusts only these certificates, which the application has loaded itself. They replace the
+     * certificates from any earlier call of {@code trust} or {@link #trustStore}.
+     *
+     * @throws IllegalArgumentException if {@code certificates} is empty
+     */
+    public Builder trust(Collection<X509Certificate> certificates) {
+      if (requireNonNull(certificates, "certificates").isEmpty()) {
+        throw new IllegalArgumentException("trust must be given at least one certificate");
+      }
+      trusted = FileBacked.fixed(List.copyOf(certificates));
+      return this;
+    }
+
     private Builder trustOnly(FileBacked<List<X509Certificate>> next) {
       if (trusted != null && !next.files().containsAll(trusted.files())) {
         ConnectionLog.get()
@@ -243,6 +261,22 @@ public final class Tls {
           FileBacked.read(
               List.of(Required.file("chain", chain), Required.file("key", key)),
               contents -> IdentityFiles.read(chain, contents.get(0), key, contents.get(1), own));
+      return this;
+    }
+
+    /**
+     * Sets a client certificate for mutual TLS that the application has loaded itself.
+     *
+     * @param chain the client certificate and its issuer certificates, in any order
+     * @throws IllegalArgumentException if the key does not match the certificate
+     */
+    public Builder identity(Collection<X509Certificate> chain, PrivateKey key) {
+      Optional<Identity> matching =
+          Identity.of(requireNonNull(key, "key"), List.copyOf(requireNonNull(chain, "chain")));
+      if (matching.isEmpty()) {
+        throw new IllegalArgumentException("the private key does not belong to the certificate");
+      }
+      identity = FileBacked.fixed(matching.get());
       return this;
     }
 

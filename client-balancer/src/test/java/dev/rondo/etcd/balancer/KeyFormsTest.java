@@ -175,7 +175,7 @@ class KeyFormsTest {
         .hasMessage(
             key
                 + " holds an encrypted key, which needs a password, but none was given to identity(...)"
-                + ". Call identity(chain, key, password)");
+                + ". Call Tls.Builder.identity(chain, key, password), or decrypt the key");
     assertThatThrownBy(() -> Tls.builder().identity(certificate, key, "\u00e4".toCharArray()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.companion;
 
-import dev.rondo.etcd.companion.CompanionTls.IdentityFiles;
+import dev.rondo.etcd.companion.CompanionTls.IdentityPaths;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class CompanionMemberOptions {
   private Set<String> allowedOrigins = Set.of();
   private List<String> advertised = List.of();
   private @Nullable String peerUrl;
-  private @Nullable IdentityFiles identityFiles;
+  private @Nullable IdentityPaths identityPaths;
 
   CompanionMemberOptions() {}
 
@@ -123,7 +123,7 @@ public final class CompanionMemberOptions {
    * must be configured with {@linkplain CompanionClusterBuilder#tls TLS}.
    */
   public CompanionMemberOptions identity(Path certificate, Path key) {
-    this.identityFiles = IdentityFiles.of(certificate, key);
+    this.identityPaths = IdentityPaths.of(certificate, key);
     return this;
   }
 
@@ -154,8 +154,8 @@ public final class CompanionMemberOptions {
     return peerUrl == null ? "http://" + name(number) + ".companion.invalid:2380" : peerUrl;
   }
 
-  @Nullable IdentityFiles identity() {
-    return identityFiles;
+  @Nullable IdentityPaths identity() {
+    return identityPaths;
   }
 
   @Override

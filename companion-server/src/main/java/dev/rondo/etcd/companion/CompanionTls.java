@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompanionTls {
   /** The files of a certificate chain and its private key. */
-  record IdentityFiles(Path certificate, Path key) {
-    static IdentityFiles of(Path certificate, Path key) {
-      return new IdentityFiles(readable(certificate), readable(key));
+  record IdentityPaths(Path certificate, Path key) {
+    static IdentityPaths of(Path certificate, Path key) {
+      return new IdentityPaths(readable(certificate), readable(key));
     }
   }
 
-  private final @Nullable IdentityFiles shared;
+  private final @Nullable IdentityPaths shared;
   private final @Nullable Path clientCa;
 
   private CompanionTls(Builder builder) {
@@ -42,9 +42,9 @@ public final class CompanionTls {
   }
 
   /** Returns the TLS settings of one member, with its own certificate if it has one. */
-  ServerTls of(String member, @Nullable IdentityFiles own) {
-    var identityFiles = own == null ? shared : own;
-    if (identityFiles == null) {
+  ServerTls of(String member, @Nullable IdentityPaths own) {
+    var identityPaths = own == null ? shared : own;
+    if (identityPaths == null) {
       throw new IllegalStateException(
           "member "
               + member
@@ -52,7 +52,7 @@ public final class CompanionTls {
               + " CompanionTls.Builder to set one certificate for all members");
     }
     return ServerTls.read(
-        identityFiles.certificate(), identityFiles.key(), Optional.ofNullable(clientCa));
+        identityPaths.certificate(), identityPaths.key(), Optional.ofNullable(clientCa));
   }
 
   private static Path readable(Path file) {
@@ -70,7 +70,7 @@ public final class CompanionTls {
 
   /** A builder for {@link CompanionTls}. A builder is not thread-safe. */
   public static final class Builder {
-    private @Nullable IdentityFiles shared;
+    private @Nullable IdentityPaths shared;
     private @Nullable Path clientCa;
 
     private Builder() {}
@@ -81,7 +81,7 @@ public final class CompanionTls {
      * addresses of all those members.
      */
     public Builder identity(Path certificate, Path key) {
-      this.shared = IdentityFiles.of(certificate, key);
+      this.shared = IdentityPaths.of(certificate, key);
       return this;
     }
 

@@ -7,9 +7,13 @@ import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.PKIXReason;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +30,7 @@ public enum FailureKind {
   UNKNOWN_HOST(true, "Correct the host name, or wait for it with awaitReady(...)"),
   WRONG_SCHEME(true, "Change the scheme of the endpoints"),
   NOT_ETCD(true, "Use one of etcd's --advertise-client-urls"),
-  EXPIRED(true, "Renew the certificate of the server, or correct the clock"),
+  EXPIRED(true, "Renew the certificate of the server or its CA, or correct the clock"),
   WRONG_NAME(
       true,
       "Use a host name that is listed in the certificate, or set Tls.Builder.serverName(...)"),
@@ -35,6 +39,12 @@ public enum FailureKind {
       "Check the SRV records. To allow targets outside the domain, set"
           + " Tls.Builder.serverName(...), or pass their CA to Tls.Builder.trust(...)"),
   UNTRUSTED(true, "Pass the cluster's CA certificate to Tls.Builder.trust(...)"),
+  WRONG_KEY_USAGE(
+      true,
+      "The server's certificate needs the key usage digitalSignature and the extended key usage"
+          + " serverAuth"),
+  /** Any other fault of the server's certificate, which the failure's description explains. */
+  BAD_CERTIFICATE(true, ""),
   CLIENT_CERTIFICATE_REJECTED(
       true, "Pass a client certificate that the server trusts to Tls.Builder.identity(...)"),
   /** Any other reason. There is no advice for this kind. */
@@ -44,6 +54,11 @@ public enum FailureKind {
 
   private static final Pattern NAME_MISMATCH =
       Pattern.compile("No subject alternative|No name matching");
+
+  /** The messages of BoringSSL and the JDK, which have no exception types for these faults. */
+  private static final Pattern KEY_USAGE =
+      Pattern.compile(
+          "KEY_USAGE_BIT_INCORRECT|KeyUsage does not allow|Extended key usage does not");
 
   private final boolean isMisconfiguration;
   private final String advice;
@@ -74,10 +89,21 @@ public enum FailureKind {
       return EXPIRED;
     } else if (NAME_MISMATCH.matcher(reason).find() || CredentialBundle.isAboutIllegalName(cause)) {
       return WRONG_NAME;
+    } else if (KEY_USAGE.matcher(reason).find()) {
+      return WRONG_KEY_USAGE;
     } else if (has(CertificateException.class, cause)) {
-      return UNTRUSTED;
+      return isFromUnknownCa(cause) ? UNTRUSTED : BAD_CERTIFICATE;
     }
     return CredentialBundle.isAboutClientCertificate(cause) ? CLIENT_CERTIFICATE_REJECTED : OTHER;
+  }
+
+  /** An invalid signature means that the trusted CA has the issuer's name, but another key. */
+  private static boolean isFromUnknownCa(@Nullable Throwable cause) {
+    return has(CertPathBuilderException.class, cause)
+        || Causes.ofType(CertPathValidatorException.class, cause)
+            .map(CertPathValidatorException::getReason)
+            .anyMatch(
+                why -> why == PKIXReason.NO_TRUST_ANCHOR || why == BasicReason.INVALID_SIGNATURE);
   }
 
   private static boolean has(Class<? extends Throwable> type, @Nullable Throwable cause) {
@@ -91,7 +117,7 @@ public enum FailureKind {
 
   /** Returns the sentence of advice to append to an error message, or empty if there is none. */
   public Optional<String> advice() {
-    return this == OTHER ? Optional.empty() : Optional.of(advice);
+    return advice.isEmpty() ? Optional.empty() : Optional.of(advice);
   }
 
   /** Returns whether the client has rejected the server's certificate, or the reverse. */
@@ -100,6 +126,8 @@ public enum FailureKind {
         || this == WRONG_NAME
         || this == OUTSIDE_DOMAIN
         || this == UNTRUSTED
+        || this == WRONG_KEY_USAGE
+        || this == BAD_CERTIFICATE
         || this == CLIENT_CERTIFICATE_REJECTED;
   }
 }

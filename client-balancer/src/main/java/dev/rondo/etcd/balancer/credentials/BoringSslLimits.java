@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.credentials;
 
 import dev.rondo.etcd.balancer.internal.Causes;
+import dev.rondo.etcd.files.Identity;
 import java.security.Security;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * keys, and Netty has no setting to enable them.
  */
 final class BoringSslLimits {
+  private static final int DIGITAL_SIGNATURE = 0; // the index among the key usages
+
   private BoringSslLimits() {}
 
   /** Returns whether the certificate has a key type that BoringSSL cannot handle. */
@@ -22,6 +25,18 @@ final class BoringSslLimits {
     return certificate.getPublicKey() instanceof EdECPublicKey
         || (certificate.getPublicKey() instanceof ECPublicKey key
             && key.getParams().getCurve().getField().getFieldSize() == 521);
+  }
+
+  /**
+   * Returns whether BoringSSL cannot present this client certificate. It also needs to export the
+   * key, which a hardware token does not allow, and it insists on the key usage digitalSignature,
+   * which etcd does not check.
+   */
+  static boolean needsJdkTls(Identity identity) {
+    boolean[] usage = identity.certificate().getKeyUsage();
+    return needsJdkTls(identity.certificate())
+        || identity.key().getFormat() == null
+        || (usage != null && !usage[DIGITAL_SIGNATURE]);
   }
 
   /**

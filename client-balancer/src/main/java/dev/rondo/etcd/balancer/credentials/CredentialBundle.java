@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Causes;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.files.Identity;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
@@ -146,14 +147,14 @@ public final class CredentialBundle {
   void reload(List<X509Certificate> trusted, @Nullable Identity identity) {
     boolean needsJdk =
         trusted.stream().anyMatch(BoringSslLimits::needsJdkTls)
-            || (identity != null && BoringSslLimits.needsJdkTls(identity.certificate()));
+            || (identity != null && BoringSslLimits.needsJdkTls(identity));
     try {
       use(UnderscoreTrustManager.trusting(trusted), identity, needsJdk);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           "the tls settings cannot be used: "
               + e.getMessage()
-              + ". Check the certificates and the key that were given to Tls.Builder",
+              + ". Check the certificates and the key",
           e);
     }
   }
@@ -166,7 +167,7 @@ public final class CredentialBundle {
             : GrpcSslContexts.forClient();
     tls.trustManager(trust);
     if (identity != null) {
-      tls.keyManager(identity.key(), identity.chain());
+      tls.keyManager(new IdentityKeyManager(identity));
     }
     this.context = tls.build();
     this.trust = trust;
@@ -216,7 +217,9 @@ public final class CredentialBundle {
     return failure.withDescription(
         failure.getDescription()
             + "; "
-            + (ours == null ? "the client presented no certificate" : ours.describe(now)));
+            + (ours == null
+                ? "the client presented no certificate"
+                : ClientCertificateDiagnosis.of(ours, now)));
   }
 
   /**
@@ -224,7 +227,12 @@ public final class CredentialBundle {
    * own TLS context.
    */
   public Optional<ClientCertificate> certificate() {
-    return Optional.ofNullable(identity).map(Identity::summary);
+    return Optional.ofNullable(identity)
+        .map(Identity::certificate)
+        .map(
+            own ->
+                new ClientCertificate(
+                    own.getSubjectX500Principal().getName(), own.getNotAfter().toInstant()));
   }
 
   TrustSource trustSource() {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.credentials;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.files.Identity;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;

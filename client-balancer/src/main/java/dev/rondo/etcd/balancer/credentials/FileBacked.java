@@ -31,6 +31,11 @@ public record FileBacked<T>(
     return new FileBacked<>(files, parser, contents, parser.apply(contents));
   }
 
+  /** Returns a value that comes from no file, and therefore never changes. */
+  public static <T> FileBacked<T> fixed(T value) {
+    return read(List.of(), contents -> value);
+  }
+
   /**
    * Reads the files again. Returns this object if nothing has changed.
    *

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.balancer.credentials;
 
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.IDN;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -10,23 +12,26 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Wraps the JDK's trust manager to support host names with an underscore, which the JDK rejects
- * even if the certificate includes them. For such a host, the JDK still verifies the certificate
- * chain, and this class checks that the certificate lists exactly that name. The JDK alone verifies
- * all other hosts.
+ * Verifies a server with the JDK's trust manager, and then with the stricter rules of {@code
+ * etcdctl}: those of {@link ServerChain}, and a match of the host with a subject alternative name.
+ *
+ * <p>The JDK rejects a host name with an underscore even if the certificate includes it. For such a
+ * host, the JDK verifies only the chain, and the certificate must list exactly that name.
  */
 final class UnderscoreTrustManager extends X509ExtendedTrustManager {
   /**
    * Matches a host name with an underscore. The name may be followed by a port, because gRPC cannot
    * parse such a name and therefore does not remove the port.
    */
-  private static final Pattern HOST = Pattern.compile("([\\w.-]*_[\\w.-]*?)\\.?(:\\d+)?");
+  private static final Pattern WITH_UNDERSCORE =
+      Pattern.compile("([\\w.-]*_[\\w.-]*?)\\.?(:\\d+)?");
 
   private static final int DNS_NAME = 2; // the type of a subject alternative name
 
@@ -60,12 +65,27 @@ final class UnderscoreTrustManager extends X509ExtendedTrustManager {
     return store;
   }
 
-  private static void checkName(String host, X509Certificate certificate)
+  /**
+   * Checks a host that the JDK has accepted. The JDK also accepts a common name in place of subject
+   * alternative names, and a wildcard for part of a label.
+   */
+  private static void checkHost(String host, X509Certificate certificate)
+      throws CertificateException {
+    if (!NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host)) {
+      String name = IDN.toASCII(host).replaceFirst("\\.$", "");
+      requireName(certificate, name, name.replaceFirst("[^.]*", "*"));
+    }
+  }
+
+  private static void requireName(X509Certificate certificate, String... accepted)
       throws CertificateException {
     List<String> names = dnsNames(certificate);
-    if (names.stream().noneMatch(host::equalsIgnoreCase)) {
+    if (names.stream().noneMatch(name -> Stream.of(accepted).anyMatch(name::equalsIgnoreCase))) {
       throw new CertificateException(
-          "No subject alternative DNS name is exactly " + host + "; the certificate has " + names);
+          "No subject alternative DNS name is exactly "
+              + String.join(" or ", accepted)
+              + "; the certificate has "
+              + (names.isEmpty() ? "none, and its common name (CN) does not count" : names));
     }
   }
 
@@ -83,13 +103,15 @@ final class UnderscoreTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    Matcher host = HOST.matcher(engine.getPeerHost());
-    if (host.matches()) {
+    Matcher underscored = WITH_UNDERSCORE.matcher(engine.getPeerHost());
+    if (underscored.matches()) {
       jdk.checkServerTrusted(chain, authType);
-      checkName(host.group(1), chain[0]);
+      requireName(chain[0], underscored.group(1));
     } else {
       jdk.checkServerTrusted(chain, authType, engine);
+      checkHost(engine.getPeerHost(), chain[0]);
     }
+    ServerChain.check(chain, List.of(jdk.getAcceptedIssuers()));
   }
 
   @Override

@@ -1,23 +1,22 @@
 package dev.rondo.etcd.balancer.login;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.rondo.etcd.balancer.internal.FileText;
 import dev.rondo.etcd.balancer.internal.Passwords;
+import dev.rondo.etcd.files.FileText;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import java.nio.CharBuffer;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /** A user name and a private copy of the password, which can be erased from memory. */
 public final class Account {
   private final String user;
   private final byte[] password; // in UTF-8
-  private final @Nullable Account trimmed;
+  private final boolean isUntrimmed;
 
-  private Account(String user, byte[] password, @Nullable Account trimmed) {
+  private Account(String user, byte[] password, boolean isUntrimmed) {
     this.user = user;
     this.password = password;
-    this.trimmed = trimmed;
+    this.isUntrimmed = isUntrimmed;
   }
 
   /** Returns an account with a copy of the password. */
@@ -25,34 +24,23 @@ public final class Account {
     if (user.isEmpty()) {
       throw new IllegalArgumentException("user must not be empty");
     }
-    return new Account(user, Passwords.encoded(password), trim(user, password));
-  }
-
-  private static @Nullable Account trim(String user, char[] password) {
-    String name = FileText.trim(user);
-    char[] secret = FileText.trim(CharBuffer.wrap(password));
-    try {
-      boolean isSame = name.equals(user) && secret.length == password.length;
-      return isSame || secret.length == 0
-          ? null
-          : new Account(name, Passwords.encoded(secret), null);
-    } finally {
-      Arrays.fill(secret, '\0');
-    }
+    return new Account(
+        user,
+        Passwords.encoded(password),
+        FileText.isUntrimmed(user) || FileText.isUntrimmed(CharBuffer.wrap(password)));
   }
 
   /** Returns a copy of this account that can be erased independently. */
   public Account copy() {
-    return new Account(user, password.clone(), trimmed == null ? null : trimmed.copy());
+    return new Account(user, password.clone(), isUntrimmed);
   }
 
   /**
-   * Returns this account without a leading byte order mark and without trailing line breaks, which
-   * text from a file often has. Returns null if there is nothing to trim, or if the trimmed
-   * password would be empty. Erasing this account also erases the trimmed account.
+   * Returns whether the user name or the password has a leading byte order mark or a trailing line
+   * break, as text from a file often does.
    */
-  @Nullable Account trimmed() {
-    return trimmed;
+  boolean isUntrimmed() {
+    return isUntrimmed;
   }
 
   AuthenticateRequest toRequest() {
@@ -77,8 +65,5 @@ public final class Account {
 
   void erase() {
     Arrays.fill(password, (byte) 0);
-    if (trimmed != null) {
-      trimmed.erase();
-    }
   }
 }

@@ -1,15 +1,15 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.internal.units.SizeText;
-import dev.rondo.etcd.balancer.internal.FileText;
+import dev.rondo.etcd.files.FileText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Reads files that hold a user name, a password or a token. */
 final class SecretFile {
@@ -37,14 +37,14 @@ final class SecretFile {
    * breaks.
    *
    * @throws InvalidCredentialsException if the file cannot be read, is empty, is larger than {@link
-   *     #MAX_BYTES}, or is not valid text
+   *     #MAX_BYTES}, or is not UTF-8
    */
   private static char[] read(Path file) {
     byte[] buffer = new byte[MAX_BYTES + 1];
     try (InputStream in = Files.newInputStream(file)) {
       int length = in.readNBytes(buffer, 0, buffer.length);
       require(length <= MAX_BYTES, file, "is larger than " + SizeText.of(MAX_BYTES));
-      char[] text = decode(file, ByteBuffer.wrap(buffer, 0, length), FileText.charset(buffer));
+      char[] text = decode(file, ByteBuffer.wrap(buffer, 0, length));
       require(text.length > 0, file, "is empty");
       return text;
     } catch (IOException e) {
@@ -58,17 +58,14 @@ final class SecretFile {
     }
   }
 
-  private static char[] decode(Path file, ByteBuffer content, Charset charset) {
-    CharBuffer text = CharBuffer.allocate(content.remaining());
+  private static char[] decode(Path file, ByteBuffer content) {
     try {
-      boolean isValid = !charset.newDecoder().decode(content, text, true).isError();
-      text.flip();
-      // Reject zero characters: ASCII text in UTF-16 without a byte order mark is also valid UTF-8,
-      // but decodes with a zero next to each letter.
-      require(isValid && text.chars().noneMatch(letter -> letter == 0), file, "is not " + charset);
-      return FileText.trim(text);
-    } finally {
+      CharBuffer text = FileText.decode(file, content);
+      char[] trimmed = FileText.trim(text);
       Arrays.fill(text.array(), '\0');
+      return trimmed;
+    } catch (IllegalArgumentException e) {
+      throw new InvalidCredentialsException(Objects.requireNonNull(e.getMessage()));
     }
   }
 

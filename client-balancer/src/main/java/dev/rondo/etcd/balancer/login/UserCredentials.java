@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.FileText;
+import dev.rondo.etcd.files.FileText;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.Function;

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.credentials;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -93,6 +94,7 @@ class SavedCertificatesTest {
     openSsl("text.p7b", "crl2pkcs7 -nocrl -certfile all.pem");
     openSsl("binary.p7b", "crl2pkcs7 -nocrl -certfile all.pem -outform DER");
     openSsl("request.pem", "req -new -key own.key -subj /CN=own");
+    openSsl("trusted.pem", "x509 -in root.pem -addreject serverAuth");
     openSsl("sec1.key", "ec -in own.key");
     openSsl("der.key", "pkey -in own.key -outform DER");
     openSsl("converted.key", "pkey -inform DER -in der.key");
@@ -113,6 +115,8 @@ class SavedCertificatesTest {
     Files.write(file("utf-8.pem"), text.getBytes(UTF_8));
     Files.write(file("utf-16le.pem"), text.getBytes(UTF_16LE));
     Files.write(file("utf-16be.pem"), text.getBytes(UTF_16BE));
+    Files.write(file("unmarked.pem"), text.substring(1).getBytes(UTF_16LE));
+    Files.write(file("latin-1.pem"), ("# Zürich\n" + text.substring(1)).getBytes(ISO_8859_1));
     Files.writeString(
         file("mislabelled.p7b"),
         Files.readString(file("text.p7b")).replace(" PKCS7", " CERTIFICATE"));
@@ -144,8 +148,7 @@ class SavedCertificatesTest {
     "text.p7b, own.key",
     "binary.p7b, own.key",
     "mislabelled.p7b, own.key",
-    "utf-8.pem, utf-8.pem",
-    "utf-16le.pem, utf-16be.pem"
+    "utf-8.pem, utf-8.pem"
   })
   void aChainWorksInAnyOrderAndForm(String parts, String key) throws IOException {
     assertConnects(
@@ -157,7 +160,7 @@ class SavedCertificatesTest {
     "root.der, 1",
     "text.p7b, 3",
     "binary.p7b, 3",
-    "utf-16le.pem, 3",
+    "utf-8.pem, 3",
     "root.pem other.pem, 2",
     "other.pem root.der, 2"
   })
@@ -168,6 +171,24 @@ class SavedCertificatesTest {
 
     assertThat(tls.build()).asString().contains("trust=" + count + " ");
     assertConnects(tls);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"utf-16le.pem", "utf-16be.pem", "unmarked.pem", "latin-1.pem"})
+  void rejectsAFileThatIsNotUtf8(String name) {
+    String message = file(name) + " is not UTF-8 text. Save the file as UTF-8";
+
+    assertThatThrownBy(() -> Tls.builder().trust(file(name))).hasMessage(message);
+    assertThatThrownBy(() -> Tls.builder().identity(file("own.pem"), file(name)))
+        .hasMessage(message);
+  }
+
+  @Test
+  void rejectsABlockWhoseBodyAloneIsCommentedOut() throws IOException {
+    String text = Files.readString(file("root.pem")).replaceAll("(?m)^(?!-)", "#");
+    Path half = Files.writeString(file("half.pem"), text);
+
+    assertThatThrownBy(() -> Tls.builder().trust(half)).hasMessageContaining("but is damaged");
   }
 
   @Test
@@ -189,6 +210,7 @@ class SavedCertificatesTest {
     "root.pem issuer.pem, own.key, does not belong to the certificate",
     "own.key, own.pem, but has BEGIN PRIVATE KEY",
     "request.pem, own.key, but has BEGIN CERTIFICATE REQUEST",
+    "own.pem trusted.pem, own.key, but has BEGIN TRUSTED CERTIFICATE",
     "cut.der, own.key, but is damaged",
     "own.der cut.der, own.key, but is damaged",
     "own.p12, own.key, keyStore read PKCS#12",
@@ -231,7 +253,8 @@ class SavedCertificatesTest {
     Path other = Files.writeString(file("text"), text);
 
     assertThatThrownBy(() -> Tls.builder().trust(other))
-        .hasMessageEndingWith("but has none" + ". Pass the certificate file instead");
+        .hasMessageEndingWith(
+            "but has none (-----BEGIN must start a line). Pass the certificate file instead");
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.OpenSsl;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.files.CertificateFile;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Polling;
@@ -80,6 +81,7 @@ class UnderscoreHostTest {
         arguments(HOST, dns(HOST), trusting()),
         arguments("Etcd_1.shop.test", dns("ETCD_1.shop.test"), trusting()),
         arguments("127.0.0.1", dns(HOST), trusting().serverName(HOST + ".")),
+        arguments(HOST, dns("*.Shop.test"), trusting().serverName("etcd.shop.test.")),
         arguments(HOST, dns("etcd"), trusting().serverName("etcd")));
   }
 
@@ -99,8 +101,8 @@ class UnderscoreHostTest {
         arguments("etcd_1.shop.test", dns("*.shop.test"), trusting(), "has [*.shop.test]"),
         arguments(
             // the host is only in the CN
-            HOST, issue("subjectKeyIdentifier=hash"), trusting(), "has []"),
-        arguments(HOST, issue("subjectAltName=IP:127.0.0.1"), trusting(), "has []"),
+            HOST, issue("subjectKeyIdentifier=hash"), trusting(), "has none"),
+        arguments(HOST, issue("subjectAltName=IP:127.0.0.1"), trusting(), "has none"),
         arguments(HOST, OTHERS.expiredMember(0), Tls.builder().trust(OTHERS.ca()), "NotAfter"),
         arguments(HOST, dns(HOST), Tls.builder().trust(OTHERS.ca()), untrusted),
         arguments(

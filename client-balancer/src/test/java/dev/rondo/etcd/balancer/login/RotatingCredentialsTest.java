@@ -86,13 +86,14 @@ class RotatingCredentialsTest {
   @Test
   void aFileThatCannotBeUsedIsRefusedByTheBuilder() throws IOException {
     Path file = folder.resolve("secret");
+    String notUtf8 = "is not UTF-8 text. Save the file as UTF-8";
 
     assertRefused(
         file, "cannot be read: NoSuchFileException. Check the path and the file's permissions");
     assertRefused(Files.writeString(file, "\r\n"), "is empty");
-    assertRefused(Files.write(file, new byte[] {-1}), "is not UTF-8");
-    assertRefused(Files.write(file, new byte[] {'a', 0, 'b', 0}), "is not UTF-8");
-    assertRefused(Files.write(file, new byte[] {-1, -2, 'a'}), "is not UTF-16");
+    assertRefused(Files.write(file, new byte[] {-1}), notUtf8);
+    assertRefused(Files.write(file, new byte[] {'a', 0, 'b', 0}), notUtf8);
+    assertRefused(Files.write(file, new byte[] {-1, -2, 'a'}), notUtf8);
     assertRefused(Files.writeString(file, "\uFEFF"), "is empty");
     assertRefused(Files.write(file, new byte[65_537]), "is larger than 64 KiB");
   }
@@ -128,7 +129,7 @@ class RotatingCredentialsTest {
     Path file = Files.writeString(folder.resolve("password"), "hunter2");
     String advice = "invalid user ID or password. Correct the user name or password given to ";
 
-    var fixed = get(connect(Connection.builder().user(USER, "hunter2\n")));
+    var fixed = get(connect(Connection.builder().user(USER, "hunter2")));
     var rotating = get(connect(within(2000).userFrom(USER, file)));
 
     assertFails(fixed, Code.AUTH_FAILED, advice + "user(...) [endpoint http");

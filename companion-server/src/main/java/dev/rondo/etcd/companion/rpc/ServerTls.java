@@ -1,7 +1,8 @@
 package dev.rondo.etcd.companion.rpc;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import dev.rondo.etcd.files.CertificateFile;
+import dev.rondo.etcd.files.Identity;
+import dev.rondo.etcd.files.IdentityFiles;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
@@ -11,23 +12,22 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
- * The TLS settings of a member's server. All texts are PEM.
+ * The TLS settings of a member's server.
  *
- * @param certificate the member's certificate, followed by intermediate certificates, if any
- * @param key the private key as unencrypted PKCS#8, PKCS#1 or SEC 1
- * @param clientCa the CA certificates for client certificates; empty if clients need none
+ * @param identity the member's certificate and its key
+ * @param clientCas the CA certificates for client certificates; empty if clients need none
  */
-public record ServerTls(String certificate, String key, Optional<String> clientCa) {
+public record ServerTls(Identity identity, List<X509Certificate> clientCas) {
   private static final ApplicationProtocolConfig ALPN =
       new ApplicationProtocolConfig(
           Protocol.ALPN,
@@ -36,33 +36,39 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
           ApplicationProtocolNames.HTTP_2,
           ApplicationProtocolNames.HTTP_1_1);
 
-  /** Reads the files once; later changes are ignored. */
+  /**
+   * Reads the files once; later changes are ignored.
+   *
+   * @throws IllegalArgumentException if a certificate or the key is invalid
+   */
   public static ServerTls read(Path certificate, Path key, Optional<Path> clientCa) {
-    return new ServerTls(read(certificate), read(key), clientCa.map(ServerTls::read));
+    return new ServerTls(
+        IdentityFiles.read(certificate, read(certificate), key, read(key), null),
+        clientCa.map(file -> CertificateFile.read(file, read(file))).orElse(List.of()));
   }
 
-  private static String read(Path file) {
+  private static byte[] read(Path file) {
     try {
-      return Files.readString(file, US_ASCII);
+      return Files.readAllBytes(file);
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "cannot read "
-              + file
-              + "; check that it is a readable PEM file with only ASCII characters",
-          e);
+          "cannot read " + file + "; check that it is a readable file", e);
     }
   }
 
   /**
    * Creates the context for Netty.
    *
-   * @throws IllegalArgumentException if a certificate or the key is invalid
+   * @throws IllegalArgumentException if Netty cannot use a certificate or the key
    */
   SslContext context() {
     try {
-      var pkcs8 = ServerKey.asPkcs8(key, certificate);
-      var builder = SslContextBuilder.forServer(stream(certificate), stream(pkcs8));
-      clientCa.ifPresent(ca -> builder.trustManager(stream(ca)).clientAuth(ClientAuth.REQUIRE));
+      // Unlike the default type, JKS accepts a chain with several certificates of one issuer.
+      var builder =
+          SslContextBuilder.forServer(identity.key(), identity.chain()).keyStoreType("JKS");
+      if (!clientCas.isEmpty()) {
+        builder.trustManager(clientCas).clientAuth(ClientAuth.REQUIRE);
+      }
       return GrpcSslContexts.configure(builder).applicationProtocolConfig(ALPN).build();
     } catch (IllegalArgumentException | SSLException e) {
       throw new IllegalArgumentException(
@@ -70,13 +76,9 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
     }
   }
 
-  private static InputStream stream(String text) {
-    return new ByteArrayInputStream(text.getBytes(US_ASCII));
-  }
-
   /** Omits the certificates and the key. */
   @Override
   public String toString() {
-    return clientCa.isPresent() ? "TLS with client certificates" : "TLS";
+    return clientCas.isEmpty() ? "TLS" : "TLS with client certificates";
   }
 }

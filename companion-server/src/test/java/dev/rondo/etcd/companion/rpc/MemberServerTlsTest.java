@@ -115,24 +115,22 @@ class MemberServerTlsTest {
   @Test
   void rejectsASwappedCertificateAndKeyWithoutRevealingTheKey() throws Exception {
     var member = certificates.member(0);
-    var swapped = ServerTls.read(member.key(), member.certificate(), Optional.empty());
 
-    assertThatThrownBy(swapped::context)
+    assertThatThrownBy(() -> ServerTls.read(member.key(), member.certificate(), Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("cannot serve TLS with this certificate, key or client CA: ");
-    assertThat(swapped.toString()).doesNotContain(Files.readString(member.key()));
+        .hasMessageStartingWith(member.key() + " must hold certificates")
+        .hasMessageNotContaining(Files.readAllLines(member.key()).get(1));
   }
 
   @Test
   void refusesACertificateWithoutItsKey() {
     var certificate = certificates.member(0).certificate();
-    var otherKey = ServerTls.read(certificate, certificates.client().key(), Optional.empty());
-    var noKey = ServerTls.read(certificate, certificate, Optional.empty());
+    var otherKey = certificates.client().key();
 
-    assertThatThrownBy(otherKey::context)
-        .hasMessageEndingWith("does not belong to the certificate");
-    assertThatThrownBy(noKey::context)
-        .hasMessageEndingWith("has no unencrypted private key in PEM");
+    assertThatThrownBy(() -> ServerTls.read(certificate, otherKey, Optional.empty()))
+        .hasMessageContaining("does not belong to the certificate");
+    assertThatThrownBy(() -> ServerTls.read(certificate, certificate, Optional.empty()))
+        .hasMessageContaining("must hold a private key in PEM form, but has none");
   }
 
   @ParameterizedTest

@@ -27,6 +27,7 @@ import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.program.CompanionMain;
 import dev.rondo.etcd.coordination.CoordinationClient;
+import dev.rondo.etcd.files.Identity;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.testing.program.JavaProgram;
@@ -68,6 +69,7 @@ class ArchitectureTest {
           LeaseClient.class,
           ClusterClient.class,
           CoordinationClient.class,
+          Identity.class,
           KVGrpc.class);
 
   private static final Path[] LOCATIONS =
@@ -142,6 +144,7 @@ class ArchitectureTest {
             "dev.rondo.etcd.lease",
             "dev.rondo.etcd.cluster",
             "dev.rondo.etcd.coordination",
+            "dev.rondo.etcd.files",
             "dev.rondo.etcd.wire");
     assertThat(CLASSES).hasSizeGreaterThan(300);
   }
@@ -150,7 +153,8 @@ class ArchitectureTest {
   @CsvSource({
     "api,",
     "wire,",
-    "balancer, api wire",
+    "files,",
+    "balancer, api files wire",
     "kv, balancer api wire",
     "lease, balancer api wire",
     "cluster, balancer api wire",
@@ -274,7 +278,7 @@ class ArchitectureTest {
   void theCompanionDoesNotDependOnTheClient() {
     noClasses()
         .should()
-        .dependOnClassesThat(areOursAndOfNoneOf(List.of("companion", "wire")))
+        .dependOnClassesThat(areOursAndOfNoneOf(List.of("companion", "files", "wire")))
         .check(COMPANION_CLASSES);
   }
 

@@ -1,15 +1,12 @@
 package dev.rondo.etcd.integration.settings;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
-import dev.rondo.etcd.balancer.UserPassword;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -20,13 +17,13 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs in to etcd with names and passwords as editors and shells save them. */
 @Timeout(60)
@@ -63,63 +60,57 @@ class SavedSecretsTest {
 
   static Stream<Arguments> strings() {
     return Stream.of(
-        arguments("shop", "sésame", "OK", 1),
-        arguments("shop", "sésame\n", "OK", 2),
-        arguments("shop\n", "sésame", "OK", 2),
-        arguments("shop\r\n", "sésame\r\n\r\n", "OK", 2),
-        arguments("\uFEFFshop\r", "\uFEFFsésame", "OK", 2),
-        arguments("spaces\n", " sésame \n", "OK", 2),
-        arguments("line-end", "sésame\n", "OK", 1),
-        arguments("shop", "sésame \r\n", "AUTH_FAILED", 2),
-        arguments("shop", "\"sésame\"", "AUTH_FAILED", 1),
-        arguments("shop", "\n", "AUTH_FAILED", 1));
+        arguments("shop", "sésame", "OK"),
+        arguments("spaces", " sésame ", "OK"),
+        arguments("line-end", "sésame\n", "OK"),
+        arguments("shop", "\"sésame\"", "AUTH_FAILED"),
+        arguments("shop", "sésame\n", "AUTH_FAILED"));
   }
 
   @ParameterizedTest
   @MethodSource("strings")
-  void credentialsAreTriedAsGivenAndThenWithoutTrailingNewlines(
-      String user, String password, String result, int requests) {
+  void credentialsAreSentOnceAndAsGiven(String user, String password, String result) {
     assertThat(read(guarded.client().user(user, password))).isEqualTo(result);
-    assertThat(logins.count()).isEqualTo(requests);
+    assertThat(logins.count()).isEqualTo(1);
     assertThat(log.text()).doesNotContain("sésame");
   }
 
-  @Test
-  void aSupplierMayReturnCredentialsWithTrailingNewlines() {
-    var builder = guarded.client().userFrom(() -> UserPassword.of("shop\n", "sésame\n"));
-
-    assertThat(read(builder)).isEqualTo("OK");
+  static Stream<Arguments> untrimmed() {
+    return Stream.of(
+        arguments("shop", "sésame\n"),
+        arguments("shop\r\n", "sésame"),
+        arguments("shop", "\uFEFFsésame"));
   }
 
-  @Test
-  void theNextLoginFirstTriesThePasswordFormThatWasAccepted() {
-    addUser("again", "sésame");
-    try (Etcd etcd = guarded.client().user("again", "sésame\n").grpc(logins.tuning()).build()) {
-      etcd.kv().get("a/1");
-
-      root.auth().changePassword("again", "sésame"); // revokes the token
-      etcd.kv().get("a/1");
-
-      assertThat(logins.count()).isEqualTo(3);
+  @ParameterizedTest
+  @MethodSource("untrimmed")
+  void aRejectionPointsOutALineBreakOrAByteOrderMark(String user, String password) {
+    try (Etcd etcd = guarded.client().user(user, password).build()) {
+      assertThatThrownBy(() -> etcd.kv().get("a/1"))
+          .hasMessageContaining("ends with a line break or starts with a byte order mark")
+          .hasMessageNotContaining("sésame");
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+  void rejectsAPasswordFileThatIsNotUtf8(Charset charset, @TempDir Path folder) throws IOException {
+    Path password = Files.write(folder.resolve("password"), "sésame".getBytes(charset));
+
+    assertThatThrownBy(() -> guarded.client().userFrom("shop", password))
+        .hasMessage(password + " is not UTF-8 text. Save the file as UTF-8");
+  }
+
   static Stream<Arguments> files() {
-    return Stream.of(
-        arguments("", "\n", UTF_8),
-        arguments("", "\r\n\r\n", UTF_8),
-        arguments("\uFEFF", "\r\n", UTF_8),
-        arguments("\uFEFF", "\r\n", UTF_16LE),
-        arguments("\uFEFF", "", UTF_16BE));
+    return Stream.of(arguments("", "\n"), arguments("", "\r\n\r\n"), arguments("\uFEFF", "\r\n"));
   }
 
   @ParameterizedTest
   @MethodSource("files")
   void credentialFilesWithABomOrTrailingNewlinesNeedOnlyOneLogin(
-      String before, String after, Charset charset, @TempDir Path folder) throws IOException {
-    Path user = Files.write(folder.resolve("user"), (before + "shop" + after).getBytes(charset));
-    Path password =
-        Files.write(folder.resolve("password"), (before + "sésame" + after).getBytes(charset));
+      String before, String after, @TempDir Path folder) throws IOException {
+    Path user = Files.writeString(folder.resolve("user"), before + "shop" + after);
+    Path password = Files.writeString(folder.resolve("password"), before + "sésame" + after);
 
     assertThat(read(guarded.client().userFrom(user, password))).isEqualTo("OK");
     assertThat(logins.count()).isEqualTo(1);

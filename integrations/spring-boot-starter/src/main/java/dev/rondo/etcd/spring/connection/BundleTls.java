@@ -2,6 +2,8 @@ package dev.rondo.etcd.spring.connection;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.Tls;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -14,6 +16,8 @@ import org.springframework.boot.ssl.SslBundles;
  * selected there, and updates the client when Spring reloads the bundle.
  */
 public final class BundleTls {
+  private static final Logger log = LoggerFactory.getLogger(BundleTls.class);
+
   private final EtcdProperties.Ssl ssl;
   private final SslBundles bundles;
 
@@ -43,7 +47,7 @@ public final class BundleTls {
   /** Replaces the TLS settings of {@code connection} whenever Spring reloads the bundle. */
   public void keepCurrent(Connection connection) {
     if (ssl.bundle() != null) {
-      bundles.addBundleUpdateHandler(ssl.bundle(), updated -> connection.replaceTls(current()));
+      bundles.addBundleUpdateHandler(ssl.bundle(), updated -> catchUp(connection));
     }
   }
 
@@ -52,15 +56,22 @@ public final class BundleTls {
    * bundle's files. The files may have changed in between.
    */
   public void catchUp(Connection connection) {
-    if (ssl.bundle() != null) {
+    if (ssl.bundle() == null) {
+      return;
+    }
+    try {
       connection.replaceTls(current());
+    } catch (EtcdConfigurationException e) { // or Spring would skip the bundle's other users
+      log.warn(
+          "cannot use the reloaded SSL bundle; keeping the current certificates: {}",
+          e.getMessage());
     }
   }
 
   Tls current() {
     Tls.Builder tls = Tls.builder();
     if (ssl.bundle() != null) {
-      tls.sslContext(bundle(ssl.bundle()).createSslContext());
+      new BundleStores(ssl.bundle(), bundle(ssl.bundle())).applyTo(tls);
     }
     if (ssl.serverName() != null) {
       tls.serverName(ssl.serverName());
@@ -74,12 +85,6 @@ public final class BundleTls {
           "rondo.etcd.ssl.bundle refers to an unknown SSL bundle. Correct the name, or declare"
               + " the bundle under spring.ssl.bundle");
     }
-    SslBundle bundle = bundles.getBundle(name);
-    if (bundle.getOptions().isSpecified()) { // an SSLContext would silently ignore the options
-      throw new EtcdConfigurationException(
-          "rondo.etcd.ssl.bundle refers to a bundle with options that the client cannot apply."
-              + " Remove options.ciphers and options.enabled-protocols from the bundle");
-    }
-    return bundle;
+    return bundles.getBundle(name);
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -26,7 +26,7 @@ final class KeyPairs {
       return false; // also covers RSASSA-PSS, which is not in SIGNATURES
     }
     String algorithm = SIGNATURES.get(key.getAlgorithm());
-    if (algorithm == null) {
+    if (algorithm == null || key.getFormat() == null) { // or the key is in a hardware token
       return true; // cannot be checked here; a mismatch will fail the handshake
     }
     byte[] probe = "rondo".getBytes(US_ASCII);

@@ -1,6 +1,5 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -77,18 +76,48 @@ class PemPropertyTest extends ParserContract {
   @Property(seed = SEED, tries = 100)
   void readsAllBlocksHoweverTheFileWasSaved(
       @ForAll @Size(max = 3) List<byte[]> contents,
-      @ForAll boolean isUtf16,
+      @ForAll boolean isIndented,
+      @ForAll boolean hasByteOrderMarks,
       @ForAll boolean hasCarriageReturns) {
     String text =
         contents.stream()
-            .map(content -> pem("CERTIFICATE", content))
+            .map(
+                content ->
+                    (hasByteOrderMarks ? "\uFEFF" : "")
+                        + pem("CERTIFICATE", content).indent(isIndented ? 2 : 0))
             .collect(Collectors.joining("a comment\n"));
-    byte[] saved =
-        text.replace("\n", hasCarriageReturns ? "\r\n" : "\n").getBytes(isUtf16 ? UTF_16 : UTF_8);
+    byte[] saved = text.replace("\n", hasCarriageReturns ? "\r\n" : "\n").getBytes(UTF_8);
 
     assertThat(PemBlock.all(FILE, saved))
         .map(PemBlock::content)
         .containsExactlyElementsOf(contents);
+  }
+
+  @Test
+  void readsBlocksThatWereJoinedWithoutALineBreak() {
+    String text = pem("A", new byte[] {1}).strip() + pem("B", new byte[] {2});
+
+    assertThat(PemBlock.all(FILE, text.getBytes(UTF_8)))
+        .map(PemBlock::label)
+        .containsExactly("A", "B");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#", "# ", "  // ", "; ", "> ", "0: "})
+  void skipsABlockThatIsCommentedOut(String mark) {
+    String old = pem("OLD", new byte[] {1});
+    String text =
+        old.replaceAll("(?m)^", mark)
+            + pem("NEW", new byte[] {2})
+            + mark
+            + old
+            + mark
+            + old.strip()
+            + old;
+
+    assertThat(PemBlock.all(FILE, text.getBytes(UTF_8)))
+        .map(PemBlock::label)
+        .containsExactly("NEW");
   }
 
   @Property(seed = SEED, tries = 100)

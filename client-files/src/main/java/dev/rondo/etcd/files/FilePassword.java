@@ -1,6 +1,5 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
-import dev.rondo.etcd.balancer.internal.FileText;
 import java.nio.CharBuffer;
 import java.util.function.Function;
 

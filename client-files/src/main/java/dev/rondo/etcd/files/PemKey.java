@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
 import java.io.IOException;
 import java.nio.CharBuffer;
@@ -34,6 +34,10 @@ final class PemKey {
    * @param password null if the key is not encrypted
    */
   static PemKey read(Path file, byte[] content, @Nullable FilePassword password) {
+    if (PemBlock.isDer(content)) {
+      throw noKey(
+          file, "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)");
+    }
     for (PemBlock block : PemBlock.all(file, content)) {
       boolean isKey = block.label().endsWith("PRIVATE KEY");
       if (isKey) {
@@ -56,17 +60,18 @@ final class PemKey {
         };
       }
     }
-    throw new IllegalArgumentException(
-        file + " must hold a private key in PEM form, but " + whyNoKey(content));
+    throw noKey(
+        file,
+        Base64File.matches(content)
+            ? Base64File.REASON
+            : "has "
+                + PemBlock.NONE
+                + ". Pass the key file as the second argument of identity(...)");
   }
 
-  private static String whyNoKey(byte[] content) {
-    if (PemBlock.isDer(content)) {
-      return "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)";
-    }
-    return Base64File.matches(content)
-        ? Base64File.REASON
-        : "has none. Pass the key file as the second argument of identity(...)";
+  private static IllegalArgumentException noKey(Path file, String reason) {
+    return new IllegalArgumentException(
+        file + " must hold a private key in PEM form, but " + reason);
   }
 
   private static IllegalArgumentException otherKey(Path file, String label) {
@@ -100,7 +105,7 @@ final class PemKey {
       throw new IllegalArgumentException(
           file
               + " holds an encrypted key, which needs a password, but none was given to"
-              + " identity(...). Call identity(chain, key, password)");
+              + " identity(...). Call Tls.Builder.identity(chain, key, password), or decrypt the key");
     }
     return new PemKey(password.open(each -> decrypt(file, content, each)), null);
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
@@ -37,17 +37,20 @@ public final class CertificateFile {
    * Returns the certificates in {@code file}, which must contain at least one. Ignores PEM blocks
    * of other types, such as keys.
    */
-  static List<X509Certificate> read(Path file, byte[] content) {
-    List<PemBlock> blocks = PemBlock.all(file, content);
-    if (blocks.isEmpty() && PemBlock.isDer(content)) {
+  public static List<X509Certificate> read(Path file, byte[] content) {
+    if (PemBlock.isDer(content)) {
       return decode(
           file,
           content,
           "is damaged or in another form (trustStore and keyStore read PKCS#12). Pass a PKCS#12"
               + " file to one of those methods, or export the file again");
     }
+    List<PemBlock> blocks = PemBlock.all(file, content);
     List<X509Certificate> certificates = new ArrayList<>();
     for (PemBlock block : blocks) {
+      if (block.label().equals("TRUSTED CERTIFICATE")) { // may also mark a CA as distrusted
+        throw refused(file, "has BEGIN TRUSTED CERTIFICATE (openssl x509 converts it)", null);
+      }
       if (LABELS.contains(block.label())) {
         block.requireRealLineEnds(file);
         certificates.addAll(
@@ -55,7 +58,7 @@ public final class CertificateFile {
       }
     }
     if (certificates.isEmpty()) {
-      String found = blocks.isEmpty() ? "none" : "BEGIN " + blocks.get(0).label();
+      String found = blocks.isEmpty() ? PemBlock.NONE : "BEGIN " + blocks.get(0).label();
       throw refused(
           file,
           Base64File.matches(content)

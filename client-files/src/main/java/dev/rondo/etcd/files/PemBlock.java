@@ -1,6 +1,6 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
-import dev.rondo.etcd.balancer.internal.FileText;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -11,6 +11,9 @@ import java.util.regex.Pattern;
 /**
  * One block of a PEM file.
  *
+ * <p>The JDK's {@code CertificateFactory} cannot be left to find the blocks. It fails on a key next
+ * to the certificates, and in JDK 25 it reads a block whose BEGIN line is commented out.
+ *
  * @param label the label after BEGIN
  * @param content the decoded content
  * @param isOldEncryption whether the block is encrypted in OpenSSL's legacy format, which has a
@@ -20,13 +23,18 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("ArrayRecordComponent") // blocks are never compared
 record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean hasEscapedLineEnds) {
+  /** Describes a file without the expected block, in an error message that ends with "but has". */
+  static final String NONE = "none (-----BEGIN must start a line)";
+
   /**
-   * Matches a block. The groups are the label, the body, and the label of the END line. The third
-   * group is null if the block has no matching END line.
+   * Matches a block that starts its line, or directly follows the previous block. A block that is
+   * commented out therefore does not match. The groups are the label, the body, and the label of
+   * the END line. The third group is null if the block has no matching END line.
    */
   private static final Pattern BLOCK =
       Pattern.compile(
-          "-----BEGIN ([^-]+)-----(.*?)(?:-----END (\\1)-----|-----|\\z)", Pattern.DOTALL);
+          "(?:^|\\G)[\\h\\uFEFF]*-----BEGIN ([^-]+)-----(.*?)(?:-----END (\\1)-----|-----|\\z)",
+          Pattern.DOTALL | Pattern.MULTILINE);
 
   /**
    * Limits a label to one short line, because error messages include labels. If the dashes after a
@@ -38,12 +46,12 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
   /**
    * Returns all blocks in a file. Ignores the text between the blocks.
    *
-   * @throws IllegalArgumentException if a block has a damaged BEGIN line or no END line, for
-   *     example because the file is still being written
+   * @throws IllegalArgumentException if the file is not UTF-8, or if a block has a damaged BEGIN
+   *     line or no END line, for example because the file is still being written
    */
   static List<PemBlock> all(Path file, byte[] content) {
     List<PemBlock> blocks = new ArrayList<>();
-    Matcher matcher = BLOCK.matcher(new String(content, FileText.charset(content)));
+    Matcher matcher = BLOCK.matcher(FileText.decode(file, ByteBuffer.wrap(content)));
     while (matcher.find()) {
       String label = matcher.group(1);
       if (!LABEL.matcher(label).matches()) {
@@ -79,9 +87,13 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
     }
   }
 
-  /** Returns whether {@code content} starts like DER, the binary form that PEM blocks encode. */
+  /**
+   * Returns whether {@code content} starts like DER, the binary form that PEM blocks encode. DER
+   * starts with the tag of a SEQUENCE, which is also the digit 0. No text continues with a length
+   * in DER's long form, or with a short length and the tag of an INTEGER.
+   */
   static boolean isDer(byte[] content) {
-    return content.length > 0 && content[0] == 0x30; // the ASN.1 tag of a SEQUENCE
+    return content.length > 2 && content[0] == 0x30 && (content[1] < 0 || content[2] == 0x02);
   }
 
   /**
@@ -90,7 +102,7 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
    */
   private static byte[] decoded(String body) {
     try {
-      return Base64.getMimeDecoder().decode(body);
+      return Base64.getDecoder().decode(body.replaceAll("[\\s\\h]", ""));
     } catch (IllegalArgumentException e) {
       return new byte[0];
     }

@@ -1,8 +1,7 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.etcd.balancer.internal.FileText;
 import java.util.Base64;
 
 /**
@@ -23,10 +22,10 @@ final class Base64File {
    * file.
    */
   static boolean matches(byte[] content) {
-    String text = FileText.strip(new String(content, FileText.charset(content)));
+    String text = FileText.strip(new String(content, UTF_8));
     try {
       byte[] decoded = Base64.getDecoder().decode(text.replaceAll("\\s", ""));
-      return new String(decoded, US_ASCII).contains("-----BEGIN ")
+      return new String(decoded, UTF_8).contains("-----BEGIN ")
           || (decoded.length >= SHORTEST_KEY && PemBlock.isDer(decoded));
     } catch (IllegalArgumentException e) {
       return false;

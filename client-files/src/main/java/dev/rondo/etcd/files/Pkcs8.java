@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
 import java.io.ByteArrayOutputStream;
 import java.security.PublicKey;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.credentials;
+package dev.rondo.etcd.files;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -75,14 +75,14 @@ public final class Pkcs12 {
               + " does not hold a private key together with its certificate. Pass a file that has"
               + " both (openssl pkcs12 -export creates one)");
     }
-    if (!KeyPairs.belongTogether(key, chain[0].getPublicKey())) {
-      throw new IllegalArgumentException(
-          "the key in "
-              + file
-              + " does not belong to its certificate. Export the file again with the matching key"
-              + " and certificate");
-    }
-    return new Identity(key, Arrays.stream(chain).map(X509Certificate.class::cast).toList());
+    return Identity.of(key, Arrays.stream(chain).map(X509Certificate.class::cast).toList())
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the key in "
+                        + file
+                        + " does not belong to its certificate. Export the file again with the"
+                        + " matching key and certificate"));
   }
 
   private static KeyStore load(Path file, byte[] content, char[] password, String builderMethod) {
