@@ -276,10 +276,8 @@ class ServiceDirectoryTest extends TwoProcesses {
     cluster.advance(MOMENT);
 
     assertThat(ports.instances("orders")).isEqualTo(Map.of("good", 4));
-    assertThat(log.text())
-        .hasLineCount(3)
-        .contains("spoiled\\n", "no-id", "orders/\\xff")
-        .doesNotContain("secret");
+    assertThat(log.text().lines().filter(line -> line.contains("WARN"))).hasSize(3);
+    assertThat(log.text()).contains("spoiled\\n", "no-id", "orders/\\xff").doesNotContain("secret");
   }
 
   @Test

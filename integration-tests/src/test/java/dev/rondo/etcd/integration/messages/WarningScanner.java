@@ -114,7 +114,7 @@ final class WarningScanner extends TreeScanner<@Nullable Void, @Nullable Void> {
   @Override
   public @Nullable Void visitNewClass(NewClassTree call, @Nullable Void unused) {
     if (call.getIdentifier().toString().equals("SerialExecutor")
-        && call.getArguments().size() == 2) {
+        && call.getArguments().size() >= 2) {
       Tree name = call.getArguments().get(1);
       add(name, combine(textsOf(name), List.of(" failed"), String::concat));
     }

@@ -34,7 +34,8 @@ public interface Live<T extends Record> {
 
   /**
    * Adds a listener that is called with each new record, unless the new record equals the previous
-   * one. If a listener throws an exception, the starter logs it.
+   * one. If a listener throws an exception, the starter logs it without its message, which may
+   * quote a value.
    *
    * <p>Listeners run one after the other on the starter's threads. If a listener takes more than
    * two seconds, other listeners and later changes no longer wait for it. A listener never runs

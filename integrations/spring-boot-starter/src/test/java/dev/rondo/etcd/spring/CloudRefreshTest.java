@@ -135,14 +135,15 @@ class CloudRefreshTest {
   }
 
   @Test
-  void logsTheExceptionOfAListenerWithItsMessageAndStackTrace(CapturedOutput log) {
+  void logsTheClassesAndStackTraceOfAListenersExceptionWithoutMessages(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class, FailingListener.class))) {
       store.put("shop/limits.max", 5);
 
       shop.context().getBean(Cloud.class).awaitRefreshes(1);
       assertThat(log)
-          .contains(
-              "IllegalStateException: pool not resized", "FailingListener.changed(", "no memory");
+          .contains("IllegalStateException", "FailingListener.changed(", "IOException")
+          .contains("set the logger rondo.unredacted to TRACE")
+          .doesNotContain("pool not resized", "no memory");
     }
   }
 
@@ -288,7 +289,9 @@ class CloudRefreshTest {
     @EventListener(EnvironmentChangeEvent.class)
     void changed() {
       var unused = environment.getProperty("pool-size", Integer.class);
-      throw new IllegalStateException("pool not resized", new IOException("no memory"));
+      var failure = new IllegalStateException("pool not resized");
+      failure.initCause(new IOException("no memory", failure)); // a cycle
+      throw failure;
     }
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -17,6 +19,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -143,6 +148,37 @@ class LiveRecordTest {
 
       await().until(() -> heard, List.of(5, 6)::equals);
       assertThat(log).contains("A listener of Live[");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dev.rondo, DEBUG, false",
+    "dev.rondo, TRACE, false",
+    "ROOT, DEBUG, false",
+    "ROOT, TRACE, false",
+    "rondo, TRACE, false",
+    "rondo.unredacted, TRACE, true"
+  })
+  void onlyTheDedicatedLoggerPrintsTheMessageOfAListenersException(
+      String name, String level, boolean isPrinted, CapturedOutput log) {
+    var logger = (Logger) LoggerFactory.getLogger(name);
+    try (Shop shop = Shop.start(store.shop())) {
+      Level before = logger.getLevel();
+      shop.live()
+          .onChange(
+              limits -> {
+                logger.setLevel(Level.valueOf(level));
+                throw new IllegalStateException("hunter2");
+              });
+      try {
+        store.put("shop/limits.max", 5);
+
+        await().untilAsserted(() -> assertThat(log).contains("Live[", "IllegalStateException"));
+      } finally {
+        logger.setLevel(before);
+      }
+      assertThat(log.getAll().contains("hunter2")).isEqualTo(isPrinted);
     }
   }
 

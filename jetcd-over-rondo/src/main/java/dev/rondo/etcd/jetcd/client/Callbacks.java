@@ -1,5 +1,6 @@
 package dev.rondo.etcd.jetcd.client;
 
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import io.etcd.jetcd.Client;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,9 @@ final class Callbacks {
     try {
       callback.run();
     } catch (Throwable e) {
-      log.warn("a listener failed; correct the listener or observer that the stack trace shows", e);
+      log.warn(
+          "a listener failed; correct the listener or observer that the stack trace shows",
+          RedactedException.forLog(e));
     }
   }
 }

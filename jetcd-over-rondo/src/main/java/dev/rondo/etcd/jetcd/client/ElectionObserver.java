@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.queue.QueueHead;
@@ -48,7 +49,9 @@ final class ElectionObserver implements WatchListener {
     this.starter = starter;
     this.onLeader = onLeader;
     this.onFailure = onFailure;
-    this.callbacks = new SerialExecutor(starter.threads(), "the listener of an election");
+    this.callbacks =
+        new SerialExecutor(
+            starter.threads(), "the listener of an election", RedactedException::forLog);
   }
 
   void start(KeyRange keys) {

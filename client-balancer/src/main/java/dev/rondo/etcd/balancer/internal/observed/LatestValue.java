@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,17 @@ public final class LatestValue<V> {
 
   /** Adds a listener, which first receives the current value if there is one. */
   public Subscription subscribe(Consumer<V> listener, Executor executor) {
-    Subscriber subscriber = new Subscriber(listener, executor);
+    return subscribe(listener, executor, UnaryOperator.identity());
+  }
+
+  /**
+   * Adds a listener whose exceptions must not be logged as they are.
+   *
+   * @param forLog returns the exception to log instead of the one that the listener has thrown
+   */
+  public Subscription subscribe(
+      Consumer<V> listener, Executor executor, UnaryOperator<Throwable> forLog) {
+    Subscriber subscriber = new Subscriber(listener, executor, forLog);
     subscribers.add(subscriber);
     subscriber.wake();
     return new NamedSubscription("changes", subscriber::close);
@@ -48,9 +59,9 @@ public final class LatestValue<V> {
     private volatile boolean isClosed;
     private @Nullable V delivered; // accessed only on the executor "calls"
 
-    Subscriber(Consumer<V> listener, Executor executor) {
+    Subscriber(Consumer<V> listener, Executor executor, UnaryOperator<Throwable> forLog) {
       this.listener = Objects.requireNonNull(listener, "listener");
-      this.calls = new SerialExecutor(executor, "a listener");
+      this.calls = new SerialExecutor(executor, "a listener", forLog);
     }
 
     void wake() {

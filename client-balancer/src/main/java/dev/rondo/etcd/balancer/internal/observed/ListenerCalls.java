@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.internal.observed;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ public final class ListenerCalls {
               + " delivered again; correct the listener, or catch the exception there",
           element,
           revision,
-          e);
+          RedactedException.forLog(e));
     }
   }
 }

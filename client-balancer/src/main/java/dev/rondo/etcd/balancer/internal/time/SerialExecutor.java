@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ public final class SerialExecutor implements Executor {
 
   private final Executor executor;
   private final String name;
+  private final UnaryOperator<Throwable> forLog;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
@@ -35,8 +37,18 @@ public final class SerialExecutor implements Executor {
    * @param name describes the tasks in the log, such as {@code the listener of a watch}
    */
   public SerialExecutor(Executor executor, String name) {
+    this(executor, name, UnaryOperator.identity());
+  }
+
+  /**
+   * Creates an executor for tasks whose exceptions must not be logged as they are.
+   *
+   * @param forLog returns the exception to log instead of the one that a task has thrown
+   */
+  public SerialExecutor(Executor executor, String name, UnaryOperator<Throwable> forLog) {
     this.executor = executor;
     this.name = name;
+    this.forLog = forLog;
   }
 
   /** Queues {@code task} to run on the underlying executor. */
@@ -88,7 +100,7 @@ public final class SerialExecutor implements Executor {
           "{} failed; correct the cause that the stack trace shows, or report a bug if the cause is"
               + " in Rondo",
           name,
-          e);
+          forLog.apply(e));
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -91,14 +92,16 @@ final class ServiceIndex<T> {
       log.warn(
           "skipping an entry of the registry: {}. Correct or delete the entry, or correct the"
               + " codec",
-          e.reason());
+          e.reason(),
+          RedactedException.forLog(e.thrown()));
     } catch (Error e) { // such as a parser's stack overflow; must not affect other entries
       skip(instances, key);
       log.warn(
           "skipping an entry of the registry: the codec threw {} for {}. Correct or delete the"
               + " entry, or correct the codec",
           e.getClass().getName(),
-          KeyRange.key(kv.key()));
+          KeyRange.key(kv.key()),
+          RedactedException.forLog(e));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination.registry.sync;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -96,12 +97,12 @@ final class ServiceLists<T> {
   }
 
   Subscription subscribeToNames(Consumer<List<String>> listener, Executor executor) {
-    return names.subscribe(listener, executor);
+    return names.subscribe(listener, executor, RedactedException::forLog);
   }
 
   Subscription subscribe(String service, Consumer<Map<String, T>> listener, Executor executor) {
     LatestValue<Map<String, T>> latest = new LatestValue<>();
-    Subscription subscription = latest.subscribe(listener, executor);
+    Subscription subscription = latest.subscribe(listener, executor, RedactedException::forLog);
     tasks.execute(
         () -> {
           listeners.computeIfAbsent(service, name -> new LinkedHashSet<>()).add(latest);

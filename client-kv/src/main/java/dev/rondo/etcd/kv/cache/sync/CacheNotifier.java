@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheEnd;
@@ -195,7 +196,7 @@ final class CacheNotifier implements CacheSubscription {
     try {
       callback.run();
     } catch (Throwable e) {
-      log.warn("a cache listener threw an exception{}", where.get(), e);
+      log.warn("a cache listener threw an exception{}", where.get(), RedactedException.forLog(e));
       notifyError(e);
     }
   }
@@ -207,7 +208,7 @@ final class CacheNotifier implements CacheSubscription {
       log.warn(
           "a cache listener threw another exception in onError; correct the listener's onError"
               + " method",
-          e);
+          RedactedException.forLog(e));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.typed.TypedEntry;
@@ -113,7 +114,8 @@ public final class DecodedContents<T> implements CacheMirror {
       log.warn(
           "a typed cache cannot decode a value, and is stale or fails to read that key until the"
               + " value changes: {}. Correct the stored entry or the codec",
-          e.reason());
+          e.reason(),
+          RedactedException.forLog(e.thrown()));
       // Keep the last good value only if the key has not been deleted and created again. A
       // difference batch hides such a deletion, so compare the create revisions.
       return before != null && before.stored().createRevision().equals(kv.createRevision())

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.typed.decode;
 
 import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.typed.TypedListener;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -55,7 +56,8 @@ public final class TypedWatchListener<T> implements WatchListener {
     log.warn(
         "a typed watch skips a change that it cannot decode: {}. Correct the stored entry or the"
             + " codec",
-        failure.reason());
+        failure.reason(),
+        RedactedException.forLog(failure.thrown()));
     delivery.undecodable(failure);
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
@@ -41,7 +42,9 @@ final class WatchDelivery {
 
   private synchronized SerialExecutor callbacks() {
     if (callbacks == null) {
-      callbacks = new SerialExecutor(calls.executor(), "the listener of a watch");
+      callbacks =
+          new SerialExecutor(
+              calls.executor(), "the listener of a watch", RedactedException::forLog);
     }
     return callbacks;
   }
@@ -145,7 +148,7 @@ final class WatchDelivery {
           batch.events().get(0).revision(),
           batch.revision(),
           batch.events().size(),
-          e);
+          RedactedException.forLog(e));
       to.onError(e); // if onError throws, the executor logs that exception
     } finally {
       buffer.release();
@@ -162,7 +165,9 @@ final class WatchDelivery {
         reportUnhandled(reason);
       }
     } catch (Throwable e) {
-      log.warn("the listener of a watch failed in onEnd; correct that method", e);
+      log.warn(
+          "the listener of a watch failed in onEnd; correct that method",
+          RedactedException.forLog(e));
       to.onError(e);
     }
   }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
@@ -35,7 +36,8 @@ final class WatchSubscription implements Flow.Subscription {
       WatchHandle watch, Flow.Subscriber<? super WatchBatch> subscriber, Executor executor) {
     this.watch = watch;
     this.subscriber = subscriber;
-    this.signals = new SerialExecutor(executor, "the subscriber of a watch");
+    this.signals =
+        new SerialExecutor(executor, "the subscriber of a watch", RedactedException::forLog);
   }
 
   /**

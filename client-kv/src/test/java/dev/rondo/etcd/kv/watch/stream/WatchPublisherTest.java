@@ -156,7 +156,9 @@ class WatchPublisherTest {
     assertThat(subscriber.changedKeys()).containsExactly("a");
     assertThat(subscriber.errors).isEmpty();
     assertThat(watchedOnServers()).isEmpty();
-    assertThat(log.text()).contains("the subscriber of a watch failed", "broken");
+    assertThat(log.text())
+        .contains("the subscriber of a watch failed", "IllegalStateException")
+        .doesNotContain("broken");
   }
 
   private void subscribe(Consumer<WatchOptions> options) {

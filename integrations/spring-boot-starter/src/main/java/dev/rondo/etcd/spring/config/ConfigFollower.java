@@ -3,6 +3,7 @@ package dev.rondo.etcd.spring.config;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.spring.config.ConfigStatus.State;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.live.BeanRefresh;
@@ -220,21 +221,21 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   }
 
   private void refuse(Throwable unexpected) {
-    refuse(BindFailures.describe(unexpected), BindFailures.withoutMessages(unexpected));
+    refuse(BindFailures.describe(unexpected), unexpected);
   }
 
   private void refuse(String reason) {
     refuse(reason, null);
   }
 
-  private void refuse(String reason, @Nullable Throwable stackTrace) {
+  private void refuse(String reason, @Nullable Throwable thrown) {
     ConfigStatus before = reportFailure(State.REFUSED, reason);
     if (!before.reason().equals(reason) && !threads.isStopped()) {
       LOG.warn(
           "Keeping the last good configuration: "
               + reason
               + ". Correct this soon, because the same problem can make the next startup fail",
-          stackTrace);
+          thrown == null ? null : RedactedException.forLog(thrown));
     }
   }
 

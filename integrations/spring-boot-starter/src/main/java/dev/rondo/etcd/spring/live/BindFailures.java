@@ -4,19 +4,13 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.origin.Origin;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.convert.ConversionException;
-import org.springframework.util.PlaceholderResolutionException;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
@@ -33,66 +27,23 @@ public final class BindFailures {
    * class of the root cause and the source line that has thrown it.
    */
   public static String describe(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof BindException binding) {
-        return describeBinding(binding);
+    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>()); // may be a cycle
+    BindException binding = null;
+    Throwable root = failure;
+    for (Throwable each = failure; each != null && seen.add(each); each = each.getCause()) {
+      if (binding == null && each instanceof BindException first) {
+        binding = first;
       }
+      root = each;
     }
-    Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-    return cause.getClass().getName()
-        + Stream.of(cause.getStackTrace()).findFirst().map(place -> " at " + place).orElse("");
-  }
-
-  /**
-   * Returns a copy of {@code failure} that is safe to log. It keeps all class names and stack
-   * traces, but omits the messages.
-   */
-  public static Throwable withoutMessages(Throwable failure) {
-    return withoutMessages(failure, Collections.newSetFromMap(new IdentityHashMap<>()));
-  }
-
-  private static Throwable withoutMessages(Throwable failure, Set<Throwable> seen) {
-    var copy = new RedactedException(failure);
-    if (seen.add(failure)) { // causes may form a cycle
-      if (failure.getCause() != null) {
-        copy.initCause(withoutMessages(failure.getCause(), seen));
-      }
-      for (Throwable suppressed : failure.getSuppressed()) {
-        copy.addSuppressed(withoutMessages(suppressed, seen));
-      }
+    if (binding != null) {
+      return describeBinding(binding, root);
     }
-    return copy;
+    return root.getClass().getName()
+        + Stream.of(root.getStackTrace()).findFirst().map(place -> " at " + place).orElse("");
   }
 
-  /**
-   * Returns whether the message of {@code failure}, or of one of its causes or suppressed
-   * exceptions, may quote a property value. We assume so if Spring has failed to bind, convert or
-   * inject something, or if a message contains one of {@code values}.
-   */
-  static boolean mayQuoteValue(Throwable failure, List<String> values) {
-    Set<Throwable> all = Collections.newSetFromMap(new IdentityHashMap<>());
-    collect(failure, all);
-    return all.stream()
-        .anyMatch(
-            each -> isAboutValue(each) || values.stream().anyMatch(each.toString()::contains));
-  }
-
-  private static void collect(@Nullable Throwable failure, Set<Throwable> all) {
-    if (failure != null && all.add(failure)) {
-      collect(failure.getCause(), all);
-      Stream.of(failure.getSuppressed()).forEach(suppressed -> collect(suppressed, all));
-    }
-  }
-
-  private static boolean isAboutValue(Throwable failure) {
-    return failure instanceof BindException
-        || failure instanceof ConversionException
-        || failure instanceof PlaceholderResolutionException
-        || failure instanceof BeansException; // such as a constructor that rejects a @Value
-  }
-
-  private static String describeBinding(BindException failure) {
-    Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+  private static String describeBinding(BindException failure, Throwable cause) {
     if (cause instanceof BindValidationException invalid) {
       return invalid.getValidationErrors().getAllErrors().stream()
           .map(BindFailures::describeViolation)
@@ -141,18 +92,5 @@ public final class BindFailures {
   private static String from(Object source) {
     Origin origin = Origin.from(source);
     return origin == null ? "" : " from " + origin;
-  }
-
-  /**
-   * Replaces an exception whose message may quote a value. It keeps only the class name and the
-   * stack trace.
-   */
-  private static final class RedactedException extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    RedactedException(Throwable original) {
-      super(original.getClass().getName());
-      setStackTrace(original.getStackTrace());
-    }
   }
 }

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.spring.live;
 
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.spring.threads.ConfigThreads;
 import dev.rondo.etcd.spring.threads.IsolatedTask;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,12 +27,6 @@ import org.springframework.core.Ordered;
  */
 final class CloudRefresh implements BeanRefresh {
   private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
-
-  /**
-   * The minimum length of a value that is searched for in exception messages. A shorter value, such
-   * as a single digit, occurs in many messages by chance.
-   */
-  private static final int SHORTEST_SECRET = 4;
 
   private final ConfigurableApplicationContext context;
   private final ConfigThreads threads;
@@ -90,95 +84,40 @@ final class CloudRefresh implements BeanRefresh {
     if (threads.isStopped()) {
       return;
     }
-    Set<String> properties = changes.properties();
     RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfAvailable();
     if (scope == null) {
       return; // spring.cloud.refresh.enabled=false
     }
     context
         .getBeanProvider(ConfigurationPropertiesRebinder.class)
-        .ifUnique(rebinder -> changes.beans().forEach(bean -> rebind(rebinder, bean)));
+        .ifUnique(
+            rebinder -> changes.beans().forEach(bean -> runOrLog(() -> rebinder.rebind(bean))));
     // If the event's source were the context, Spring Cloud's rebinder would rebind all beans.
-    notifyListeners(
-        properties, () -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
-    notifyListeners(properties, scope::refreshAll);
+    runOrLog(() -> context.publishEvent(new EnvironmentChangeEvent(this, changes.properties())));
+    runOrLog(scope::refreshAll);
     context
         .getBeanProvider(ScheduledRefreshBeans.class)
-        .ifUnique(scheduled -> scheduled.names().forEach(this::restartJobs));
+        .ifUnique(
+            scheduled -> scheduled.names().forEach(bean -> runOrLog(() -> restartJobs(bean))));
   }
 
   /** Creates the bean's next instance, which makes Spring schedule the bean's jobs again. */
   private void restartJobs(String bean) {
-    try {
-      if (!threads.isStopped() && context.containsBeanDefinition(bean)) {
-        context.getBean(bean);
-      }
-    } catch (Throwable e) {
-      warnWithoutValues(e);
+    if (!threads.isStopped() && context.containsBeanDefinition(bean)) {
+      context.getBean(bean);
     }
   }
 
-  private static void rebind(ConfigurationPropertiesRebinder rebinder, String bean) {
-    try {
-      rebinder.rebind(bean);
-    } catch (Throwable e) {
-      warnWithoutValues(e);
-    }
-  }
-
-  private void notifyListeners(Set<String> properties, Runnable step) {
-    Optional<List<String>> valuesBefore = valuesOf(properties);
+  private static void runOrLog(Runnable step) {
     try {
       step.run();
     } catch (Throwable e) { // listeners in Kotlin may throw checked exceptions
-      if (mayQuoteValue(e, valuesBefore, valuesOf(properties))) {
-        warnWithoutValues(e);
-      } else {
-        LOG.warn(
-            "A listener of Spring Cloud's refresh has failed."
-                + " The new configuration is in effect regardless; use the stack trace to "
-                + "correct the listener",
-            e);
-      }
+      LOG.warn(
+          "Spring Cloud could not refresh all beans: {}. Some beans may still have their old values."
+              + " Use the stack trace to find the bean or listener that has failed",
+          BindFailures.describe(e),
+          RedactedException.forLog(e));
     }
-  }
-
-  /**
-   * A slow listener may also have read the values of later revisions. Those values are not known
-   * here, so any later change counts as a possible quote.
-   */
-  private boolean mayQuoteValue(
-      Throwable failure, Optional<List<String>> before, Optional<List<String>> after) {
-    try {
-      return !pending.isEmpty()
-          || before.isEmpty()
-          || !before.equals(after)
-          || BindFailures.mayQuoteValue(failure, before.get());
-    } catch (RuntimeException e) { // from the exception's own methods
-      return true;
-    }
-  }
-
-  /** Returns the values that could be secrets, or empty if a value is unreadable. */
-  private Optional<List<String>> valuesOf(Set<String> properties) {
-    try {
-      return Optional.of(
-          properties.stream()
-              .map(name -> context.getEnvironment().resolvePlaceholders("${" + name + ":}"))
-              .filter(value -> value.length() >= SHORTEST_SECRET)
-              .toList());
-    } catch (RuntimeException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static void warnWithoutValues(Throwable failure) {
-    LOG.warn(
-        "Spring Cloud could not refresh all beans: {}. Some beans may still have their old values."
-            + " Exception messages are omitted, because they could quote confidential values; use"
-            + " the stack trace to find the bean",
-        BindFailures.describe(failure),
-        BindFailures.withoutMessages(failure));
   }
 
   @Override

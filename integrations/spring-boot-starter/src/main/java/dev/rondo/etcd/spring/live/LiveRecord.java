@@ -3,6 +3,7 @@ package dev.rondo.etcd.spring.live;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.spring.Live;
 import dev.rondo.etcd.spring.threads.ConfigThreads;
 import dev.rondo.etcd.spring.threads.IsolatedTask;
@@ -85,7 +86,7 @@ final class LiveRecord<T extends Record> implements Live<T> {
             "A listener of {} has failed. The new record is in effect regardless; use"
                 + " the stack trace to correct the listener",
             LiveRecord.this,
-            thrown);
+            RedactedException.forLog(thrown));
       }
     }
 
