@@ -61,7 +61,8 @@ public final class EtcdFactory {
   private void setEndpoints() {
     PropertyRules.checkEndpoints(properties);
     if (!properties.endpoints().isEmpty()) {
-      set("endpoints", properties.endpoints(), builder::endpoints);
+      // Spring has split the text at its commas, also inside brackets and quotes.
+      set("endpoints", String.join(",", properties.endpoints()), builder::endpoints);
     }
     if (properties.discovery().isSet()) {
       set("discovery", properties.discovery(), records -> builder.discover(dnsSrv(records)));
