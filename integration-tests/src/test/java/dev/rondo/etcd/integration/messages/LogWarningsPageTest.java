@@ -51,6 +51,7 @@ class LogWarningsPageTest {
           "MicrometerCall.java: new EtcdCallFailed(status)",
           "OwnClientCheck.java: bean",
           "PendingRevocation.java: failure",
+          "PropertyCheck.java: LOG::warn",
           "Recipes.java: warning");
 
   private static List<LoggedWarning> warnings;

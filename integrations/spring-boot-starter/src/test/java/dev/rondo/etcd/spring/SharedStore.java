@@ -51,7 +51,7 @@ public final class SharedStore implements BeforeAllCallback, BeforeEachCallback,
   }
 
   /** Puts a key below {@code config/}, and returns the revision. */
-  long put(String key, Object value) {
+  public long put(String key, Object value) {
     return kv().put("config/" + key, value.toString()).header().revision().value();
   }
 
@@ -68,7 +68,7 @@ public final class SharedStore implements BeforeAllCallback, BeforeEachCallback,
     return TcpProxy.to(member.getHost(), member.getPort());
   }
 
-  SpringApplicationBuilder shop(String... properties) {
+  public SpringApplicationBuilder shop(String... properties) {
     return Shop.importing(endpoints(), properties);
   }
 }

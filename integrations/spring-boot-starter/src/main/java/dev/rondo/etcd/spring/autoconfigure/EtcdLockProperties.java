@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     lock whose holder has crashed.
  */
 @ConfigurationProperties(EtcdLockProperties.PREFIX)
-record EtcdLockProperties(
+public record EtcdLockProperties(
     @DefaultValue("true") Boolean enabled,
     @DefaultValue("locks/") String prefix,
     @DefaultValue("10s") Duration ttl) {

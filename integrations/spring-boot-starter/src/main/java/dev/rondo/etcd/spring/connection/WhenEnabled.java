@@ -17,7 +17,8 @@ public final class WhenEnabled implements Condition {
         && isEnabled(environment, EtcdProperties.PREFIX + ".config");
   }
 
-  private static boolean isEnabled(Environment environment, String prefix) {
+  /** Returns false if the property {@code enabled} under {@code prefix} is false. */
+  public static boolean isEnabled(Environment environment, String prefix) {
     return Binder.get(environment).bind(prefix + ".enabled", Boolean.class).orElseGet(() -> true);
   }
 

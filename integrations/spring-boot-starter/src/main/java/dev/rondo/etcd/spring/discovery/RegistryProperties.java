@@ -40,7 +40,7 @@ import org.springframework.util.ClassUtils;
  *     on the class path, and to true otherwise.
  */
 @ConfigurationProperties(RegistryProperties.PREFIX)
-record RegistryProperties(
+public record RegistryProperties(
     @DefaultValue(RegistryProperties.ROOT) String root,
     @Nullable String service,
     @Nullable String instanceId,
@@ -62,7 +62,7 @@ record RegistryProperties(
    * Treats an empty string, such as the result of {@code ${ZONE:}}, as not set. Spring already does
    * that for other types.
    */
-  RegistryProperties {
+  public RegistryProperties {
     root = root.isEmpty() ? ROOT : root;
     service = EtcdProperties.unlessEmpty(service);
     instanceId = EtcdProperties.unlessEmpty(instanceId);

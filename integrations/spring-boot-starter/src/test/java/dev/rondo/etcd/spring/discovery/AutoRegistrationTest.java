@@ -286,7 +286,7 @@ class AutoRegistrationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ttl=10, ttl must be at least 1 s",
+    "ttl=10ms, ttl must be at least 1 s",
     "drain-time=-1s, must not be negative",
     "instance-id=a/b, without slashes",
     "host=http://shop, without a scheme",
