@@ -22,18 +22,10 @@ import java.util.regex.Pattern;
  * preferred endpoint is connected. The weights in the SRV records have no effect.
  *
  * <p>With TLS, if an SRV target is inside the domain, its certificate is verified against the
- * target's host name. For a target outside the domain, the verification depends on the trusted CAs:
- *
- * <ul>
- *   <li>With the JDK's trust store, the certificate must be valid for the domain itself. Otherwise
- *       a forged DNS response could lead the client to any host with a public certificate.
- *   <li>With {@link Tls.Builder#trust(java.nio.file.Path...) your own CA}, the certificate is
- *       verified against the target's host name, and the client logs one warning.
- *   <li>With your own TLS context, the first rule applies if the JDK's trust store accepts the
- *       target's certificate, and the second rule applies otherwise.
- * </ul>
- *
- * <p>If {@link Tls.Builder#serverName} is set, all targets are verified against that name instead.
+ * target's host name. The certificate of any other target must be valid for the domain itself,
+ * whichever CA has issued it. Otherwise a forged DNS response could lead the client to any server
+ * with a certificate from a trusted CA. If {@link Tls.Builder#serverName} is set, all targets are
+ * verified against that name instead.
  *
  * <p>The client looks the records up again when their TTL (time to live) has expired, but no sooner
  * than 5 s and no later than one hour after the previous lookup. While an endpoint is disconnected,

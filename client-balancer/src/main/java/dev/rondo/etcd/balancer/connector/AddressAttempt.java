@@ -37,14 +37,6 @@ final class AddressAttempt {
   /** The delay before the identity probe is sent again after a transient error. */
   private static final Duration PROBE_RETRY_DELAY = Duration.ofMillis(100);
 
-  /**
-   * The reason for dropping a connection on which a response had a different cluster ID. The next
-   * connection attempt decides whether the client accepts the new cluster.
-   */
-  private static final Status VERIFY_AGAIN =
-      Status.UNAVAILABLE.withDescription(
-          "reconnecting to verify the server's certificate against the SRV domain");
-
   private static final ConnectFailure UNIDENTIFIED =
       ConnectFailure.of(
           FailureKind.OTHER,
@@ -162,22 +154,12 @@ final class AddressAttempt {
     }
   }
 
-  /**
-   * Asks the member for its identity, once the server's certificate has passed all checks. The
-   * connect timeout keeps running during this probe.
-   */
+  /** Asks the member for its identity. The connect timeout keeps running during this probe. */
   private void identifyMember() {
     if (phase == Phase.CONNECTING) {
       phase = Phase.IDENTIFYING;
       timeout.serverResponded();
-      verification.afterHandshake(netty, this::probe, this::reconnect);
-    }
-  }
-
-  private void reconnect() {
-    if (!isOver()) {
-      cancel(VERIFY_AGAIN);
-      owner.restart(this);
+      probe();
     }
   }
 

@@ -233,13 +233,6 @@ final class ConnectAttempt {
     }
   }
 
-  /** Replaces a cancelled attempt with a new attempt at the same address. */
-  void restart(AddressAttempt attempt) {
-    tried.remove(attempt);
-    untried.add(attempt.address());
-    tryNext();
-  }
-
   /**
    * Called when an attempt at one address has reached a usable member. Cancels the other attempts,
    * and hands the connection to the owner.

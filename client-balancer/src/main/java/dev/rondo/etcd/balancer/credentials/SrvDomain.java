@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.credentials;
 
-import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -11,9 +10,9 @@ import java.util.regex.Pattern;
  * verified. Holds the domain in which the connection looks up its SRV records, and remembers the
  * targets that are outside this domain. Thread-safe.
  *
- * <p>DNS responses can be forged, and anybody can get a certificate for their own host from a
- * public CA. So if a target is outside the domain, a public certificate for the target's own name
- * proves nothing.
+ * <p>DNS responses can be forged, and a CA usually issues certificates for other servers than the
+ * cluster's members, even if the CA is private. So if a target is outside the domain, a certificate
+ * for the target's own name proves nothing.
  *
  * <p>A connection shares this object with the connections that are opened from it, and targets are
  * never forgotten. A target therefore does not become trusted when its URL is copied into another
@@ -31,30 +30,13 @@ public final class SrvDomain {
    */
   private static final Pattern HOST_NAME = Pattern.compile("[a-z0-9._-]+");
 
-  /** How the certificate of one host is verified. */
-  public enum TargetRule {
-    /**
-     * The usual verification applies. Either the application has set {@code serverName}, or the
-     * host is inside the domain, or the host does not come from an SRV record.
-     */
-    NONE,
-    /** The certificate is verified against the domain instead of the host. */
-    VERIFY_DOMAIN,
-    /** The certificate is verified against the host, and the client logs a warning once. */
-    WARN,
-    /**
-     * The rule depends on who issued the certificate: {@link #VERIFY_DOMAIN} applies if the JDK's
-     * trust store accepts the certificate, and {@link #WARN} otherwise.
-     */
-    CHECK_ISSUER
-  }
-
   private final String name;
 
-  // guarded by this
-  private final HostSet outsideTargets = new HostSet();
-  private final HostSet publicTargets = new HostSet();
-  private boolean hasWarned;
+  /**
+   * Guarded by this. Once the set is full, every host outside the domain counts as a target, which
+   * errs on the side of stricter verification.
+   */
+  private final Set<String> outsideTargets = new HashSet<>();
 
   /** Creates a domain without targets. {@code name} has no trailing dot. */
   public SrvDomain(String name) {
@@ -72,71 +54,26 @@ public final class SrvDomain {
    * @param host in lower case and without a trailing dot
    */
   public synchronized void addTarget(String host) {
-    if (!contains(host)) {
+    if (!contains(host) && !isFull()) {
       outsideTargets.add(host);
     }
   }
 
   /**
-   * Records that this target has a certificate from a public CA, that is, one that the JDK's trust
-   * store accepts.
+   * Returns whether the certificate of {@code host} must be verified against this domain instead of
+   * the host. That is so for an SRV target outside the domain, unless {@code serverName} is set.
    */
-  public synchronized void addPublicTarget(String host) {
-    publicTargets.add(host);
-  }
-
-  /** Returns the rule for a handshake with {@code host} that uses these credentials. */
-  public synchronized TargetRule ruleFor(String host, CredentialBundle credentials) {
-    if (credentials.hasServerName() || contains(host) || !outsideTargets.mayContain(host)) {
-      return TargetRule.NONE;
-    }
-    return switch (credentials.trustSource()) {
-      case JDK -> TargetRule.VERIFY_DOMAIN;
-      case FILES -> TargetRule.WARN;
-      case CONTEXT ->
-          publicTargets.mayContain(host) ? TargetRule.VERIFY_DOMAIN : TargetRule.CHECK_ISSUER;
-    };
+  public synchronized boolean mustBeInCertificate(String host, CredentialBundle credentials) {
+    return !credentials.hasServerName()
+        && !contains(host)
+        && (isFull() || outsideTargets.contains(host));
   }
 
   private boolean contains(String host) {
     return host.equals(name) || (host.endsWith("." + name) && HOST_NAME.matcher(host).matches());
   }
 
-  /** Warns that the client uses a target outside the domain. Only the first call logs. */
-  public synchronized void warnOnce(String host) {
-    if (!hasWarned) {
-      hasWarned = true;
-      ConnectionLog.get()
-          .warn(
-              "the SRV target {} is outside the domain {}. The client accepts the target because"
-                  + " your own TLS settings trust its CA, so a forged DNS response could lead the"
-                  + " client to any server with a certificate from that CA. To prevent this, set"
-                  + " Tls.Builder.serverName(...) to a name that only the members' certificates"
-                  + " include",
-              host,
-              name);
-    }
-  }
-
-  /**
-   * A set of host names with a size limit. Once the set is full, it claims to contain every host,
-   * which errs on the side of stricter verification.
-   */
-  private static final class HostSet {
-    private final Set<String> hosts = new HashSet<>();
-
-    void add(String host) {
-      if (!isFull()) {
-        hosts.add(host);
-      }
-    }
-
-    boolean mayContain(String host) {
-      return isFull() || hosts.contains(host);
-    }
-
-    private boolean isFull() {
-      return hosts.size() >= MAX_TARGETS;
-    }
+  private boolean isFull() {
+    return outsideTargets.size() >= MAX_TARGETS;
   }
 }

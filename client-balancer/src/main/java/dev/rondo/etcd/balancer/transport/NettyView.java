@@ -8,22 +8,17 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives access to facts about one connection that Netty knows but gRPC does not expose: the
- * server's limit on concurrent streams, the event loop, the server's certificates, a GOAWAY, the
- * local address, and the socket reads. gRPC shows Netty's objects only to the channel credentials,
- * so the view is filled in by a {@link NegotiationHook}.
+ * server's limit on concurrent streams, the event loop, a GOAWAY, the local address, and the socket
+ * reads. gRPC shows Netty's objects only to the channel credentials, so the view is filled in by a
+ * {@link NegotiationHook}.
  *
  * <p>The view always describes the first connection of its subchannel. gRPC makes the subchannel
  * connect again if a call picks it just after a GOAWAY, but the client does not use that second
@@ -92,22 +87,6 @@ public final class NettyView {
     return open != null && open.localAddress() instanceof InetSocketAddress local
         ? Optional.ofNullable(local.getAddress())
         : Optional.empty();
-  }
-
-  /** Returns the server's certificate chain after the TLS handshake; empty if it is not known. */
-  public List<X509Certificate> serverCertificates() {
-    Channel open = socket;
-    SslHandler tls = open == null ? null : open.pipeline().get(SslHandler.class);
-    if (tls == null) {
-      return List.of();
-    }
-    try {
-      return Stream.of(tls.engine().getSession().getPeerCertificates())
-          .map(X509Certificate.class::cast)
-          .toList();
-    } catch (SSLPeerUnverifiedException e) {
-      return List.of();
-    }
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.credentials;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.credentials.SrvDomain.TargetRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,14 +17,14 @@ class SrvDomainTest {
   void aTargetThatIsNotAHostNameInTheDomainIsVerifiedAgainstTheDomain(String target) {
     domain.addTarget(target);
 
-    assertThat(domain.ruleFor(target, JDK_TRUST)).isEqualTo(TargetRule.VERIFY_DOMAIN);
+    assertThat(domain.mustBeInCertificate(target, JDK_TRUST)).isTrue();
   }
 
   @Test
   void aHostThatDnsHasNotReturnedIsVerifiedUnderItsOwnName() {
     domain.addTarget("stranger.test");
 
-    assertThat(domain.ruleFor("advertised.test", JDK_TRUST)).isEqualTo(TargetRule.NONE);
+    assertThat(domain.mustBeInCertificate("advertised.test", JDK_TRUST)).isFalse();
   }
 
   @Test
@@ -36,7 +35,7 @@ class SrvDomainTest {
 
     domain.addTarget("stranger.test");
 
-    assertThat(domain.ruleFor("stranger.test", JDK_TRUST)).isEqualTo(TargetRule.VERIFY_DOMAIN);
-    assertThat(domain.ruleFor("m0.shop.test", JDK_TRUST)).isEqualTo(TargetRule.NONE);
+    assertThat(domain.mustBeInCertificate("stranger.test", JDK_TRUST)).isTrue();
+    assertThat(domain.mustBeInCertificate("m0.shop.test", JDK_TRUST)).isFalse();
   }
 }

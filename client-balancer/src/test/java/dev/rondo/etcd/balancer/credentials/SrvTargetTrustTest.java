@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.credentials;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.MisconfigurationException;
@@ -16,7 +16,6 @@ import dev.rondo.etcd.balancer.grpc.NettySslContext;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.JdkTrustStore;
@@ -41,7 +40,6 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,8 +63,6 @@ class SrvTargetTrustTest {
     SSL_CONTEXT,
     NETTY_CONTEXT
   }
-
-  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   private final DnsServer dns = DnsServer.start(new DnsRecords());
   private final Certificates publicCa = Certificates.create();
@@ -142,15 +138,14 @@ class SrvTargetTrustTest {
   }
 
   private static void assertRejects(Connection connection, ScriptedServer server) {
-    assertThatThrownBy(() -> get(connection))
+    Throwable failure = catchThrowable(() -> get(connection));
+
+    assertThat(server.received(AuthGrpc.getAuthenticateMethod())).isEmpty();
+    assertThat(server.calls()).isEmpty();
+    assertThat(failure)
         .isInstanceOf(MisconfigurationException.class)
         .hasMessageContainingAll(
-            "outside the domain shop.test", "Tls.Builder.serverName", "Tls.Builder.trust");
-    assertThat(server.calls()).isEmpty();
-  }
-
-  private List<String> warnings() {
-    return log.text().lines().filter(line -> line.contains("forged DNS response")).toList();
+            "outside the domain shop.test", "Tls.Builder.serverName", "followMembers");
   }
 
   @ParameterizedTest
@@ -162,7 +157,6 @@ class SrvTargetTrustTest {
     try (Connection connection = builder().tls(trustingJdk(trust)).build()) {
       assertRejects(connection, server);
     }
-    assertThat(warnings()).isEmpty();
   }
 
   @ParameterizedTest
@@ -183,7 +177,6 @@ class SrvTargetTrustTest {
     try (Connection connection = builder().discover(DnsSrv.of(domain)).build()) {
       get(connection);
     }
-    assertThat(warnings()).isEmpty();
   }
 
   @Test
@@ -207,7 +200,6 @@ class SrvTargetTrustTest {
     try (Connection connection = builder().build()) {
       get(connection);
     }
-    assertThat(warnings()).isEmpty();
   }
 
   @ParameterizedTest
@@ -218,7 +210,6 @@ class SrvTargetTrustTest {
     try (Connection connection = builder().tls(trustingJdk(trust)).build()) {
       get(connection);
     }
-    assertThat(warnings()).isEmpty();
   }
 
   @Test
@@ -229,32 +220,28 @@ class SrvTargetTrustTest {
         builder().tls(Tls.builder().serverName("members.test").build()).build()) {
       get(connection);
     }
-    assertThat(warnings()).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource
-  void aPrivateCaAllowsATargetOutsideTheDomainWithOneWarning(Trust trust) throws Exception {
+  void rejectsAnotherTeamsServerWithTheSamePrivateCa(Trust trust) throws Exception {
     ScriptedServer server = publish(STRANGER, privateCa.dns(STRANGER));
+
+    try (Connection connection = builder().tls(trustingPrivateCa(trust)).build()) {
+      assertRejects(connection, server);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPrivateCertificateForTheDomainAllowsATargetOutsideTheDomain(Trust trust) throws Exception {
+    ScriptedServer server = publish(STRANGER, privateCa.dns(DOMAIN));
 
     try (Connection connection = builder().tls(trustingPrivateCa(trust)).build()) {
       get(connection);
       server.proxy().cut(); // the next handshake may resume the TLS session
       get(connection);
     }
-
-    assertThat(warnings()).singleElement().asString().contains("WARN", STRANGER, DOMAIN);
-  }
-
-  @Test
-  void aCaFileAllowsATargetOutsideTheDomainEvenIfTheJdkTrustsThatCaToo() {
-    publish(STRANGER, publicCa.dns(STRANGER));
-
-    try (Connection connection =
-        builder().tls(Tls.builder().trust(publicCa.ca()).build()).build()) {
-      get(connection);
-    }
-    assertThat(warnings()).hasSize(1);
   }
 
   @Test

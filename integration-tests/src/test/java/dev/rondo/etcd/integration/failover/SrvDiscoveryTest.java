@@ -138,6 +138,35 @@ class SrvDiscoveryTest {
     }
   }
 
+  @Test
+  void oneEndpointWithFollowMembersReachesMembersWhoseCertificatesShareNoName() {
+    try (Certificates certificates = Certificates.withDnsNames();
+        EtcdCluster cluster =
+            backend
+                .cluster()
+                .members(3)
+                .tls(certificates)
+                .certificate(0, certificates.dns(Certificates.memberName(0)))
+                .certificate(1, certificates.dns(Certificates.memberName(1)))
+                .certificate(2, certificates.dns(Certificates.memberName(2)))
+                .start();
+        DnsServer dns = DnsServer.start(records(cluster, "", 0));
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(named(cluster, cluster.member(0).endpoint()))
+                .followMembers(byHostName(cluster))
+                .dnsServers(dns.address())
+                .tls(Tls.builder().trust(certificates.ca()).build())
+                .build()) {
+      etcd.kv().put("a", "1");
+      awaitConnectedByHostName(etcd, cluster);
+
+      cluster.member(0).kill();
+
+      assertThat(etcd.kv().get("a")).isPresent();
+    }
+  }
+
   /** Follows the member list, with the members' host names in place of their addresses. */
   private static MemberSync byHostName(EtcdCluster cluster) {
     return MemberSync.builder()

@@ -10,10 +10,8 @@ import dev.rondo.etcd.jetcd.settings.BuilderSettings;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.JdkTrustStore;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.ScriptedServer;
-import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -80,12 +78,10 @@ class JetcdSettingsTest {
   }
 
   @Test
-  @SuppressWarnings("try") // the trust store is only closed
-  void anSrvTargetOutsideTheDomainNeedsAnAuthorityWithTheJdkTrustStore() throws Exception {
+  void anSrvTargetOutsideTheDomainNeedsAnAuthority() throws Exception {
     String name = "_client._tcp.etcd.test";
     String stranger = "stranger.test";
     try (Certificates certificates = Certificates.create();
-        SystemProperty trustStore = JdkTrustStore.replaceWith(certificates);
         ScriptedServer server = ScriptedServer.builder().tls(certificates.dns(stranger)).start();
         DnsServer dns =
             DnsServer.start(
@@ -97,7 +93,7 @@ class JetcdSettingsTest {
               .target("dns+srv:///" + name)
               .user(TEXT)
               .password(TEXT)
-              .sslContext(tls -> {});
+              .sslContext(tls -> tls.trustManager(certificates.ca().toFile()));
 
       try (Connection connection =
           BuilderSettings.convert(builder).dnsServers(dns.address()).build()) {
