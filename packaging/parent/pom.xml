@@ -964,6 +964,7 @@
       <id>newest</id>
       <properties>
         <test.verifier/>
+        <grpc.version>1.86.0</grpc.version>
         <micrometer.version>1.18.0</micrometer.version>
         <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
         <protobuf.version>4.36.2</protobuf.version>

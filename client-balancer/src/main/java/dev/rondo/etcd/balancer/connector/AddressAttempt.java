@@ -12,12 +12,12 @@ import dev.rondo.etcd.balancer.transport.ProxyHandshake;
 import io.grpc.Attributes;
 import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
-import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancer.CreateSubchannelArgs;
 import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +36,9 @@ final class AddressAttempt {
 
   /** The delay before the identity probe is sent again after a transient error. */
   private static final Duration PROBE_RETRY_DELAY = Duration.ofMillis(100);
+
+  /** An address of a type that no transport supports, so that connecting to it sends nothing. */
+  private static final SocketAddress NOWHERE = new SocketAddress() {};
 
   private static final ConnectFailure UNIDENTIFIED =
       ConnectFailure.of(
@@ -60,6 +63,7 @@ final class AddressAttempt {
   private final ConnectAttempt owner;
   private final ServerVerification verification;
   private final NettyView netty = new NettyView();
+  private final Subchannel subchannel;
   private final EndpointConnection connection;
   private final MonitoredConnection monitored;
   private final Duration limit;
@@ -77,7 +81,7 @@ final class AddressAttempt {
     Endpoint endpoint = pool.endpoint();
     this.verification = new ServerVerification(context, endpoint);
     this.dialed = context.channel().dial(address);
-    Subchannel subchannel = subchannel(endpoint, dialed);
+    this.subchannel = subchannel(endpoint, dialed);
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
@@ -110,7 +114,6 @@ final class AddressAttempt {
         .createSubchannel(
             CreateSubchannelArgs.newBuilder()
                 .setAddresses(new EquivalentAddressGroup(address, attributes))
-                .addOption(LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY, true)
                 .build());
   }
 
@@ -135,22 +138,37 @@ final class AddressAttempt {
   private void changed(ConnectivityStateInfo change) {
     switch (change.getState()) {
       case READY -> identifyMember();
-      case TRANSIENT_FAILURE -> broken(verification.explain(ConnectFailure.of(change.getStatus())));
+      case TRANSIENT_FAILURE -> {
+        disarmRetries();
+        if (!isOver()) {
+          fail(verification.explain(ConnectFailure.of(change.getStatus())));
+        }
+      }
       case IDLE -> { // the connection is closed, or the server sent GOAWAY
         if (phase != Phase.CONNECTING) {
-          broken(ConnectFailure.CONNECTION_LOST);
+          lost();
         }
       }
       case CONNECTING, SHUTDOWN -> {}
     }
   }
 
-  private void broken(ConnectFailure why) {
+  /**
+   * Keeps gRPC's own retries off the network. gRPC retries a failed subchannel until 5 s after its
+   * shutdown, and has no public option against that. The attributes stay, because the handlers of a
+   * new connection need them.
+   */
+  private void disarmRetries() {
+    Attributes attributes = subchannel.getAddresses().getAttributes();
+    subchannel.updateAddresses(List.of(new EquivalentAddressGroup(NOWHERE, attributes)));
+  }
+
+  private void lost() {
     if (phase == Phase.SUCCEEDED) {
       pool.lost(
           connection, netty.hasReceivedGoAway() || context.channel().hasSimulatedGoAway(dialed));
     } else {
-      fail(why);
+      fail(ConnectFailure.CONNECTION_LOST);
     }
   }
 

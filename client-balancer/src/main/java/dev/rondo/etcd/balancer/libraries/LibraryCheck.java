@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.libraries;
 
 import dev.rondo.etcd.wire.StatusResponse;
-import io.grpc.LoadBalancer;
+import io.grpc.StatusOr;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 
 /**
@@ -17,7 +17,7 @@ public final class LibraryCheck {
 
   /**
    * Throws a {@link LinkageError} if gRPC or protobuf is too old, if protobuf cannot encode
-   * messages on this JVM, or if Netty's HTTP/2 module does not match Netty's core modules.
+   * messages on this JVM, or if Netty's core modules do not match gRPC or Netty's HTTP/2 module.
    */
   public static void run() {
     for (Library library : Library.values()) {
@@ -37,11 +37,20 @@ public final class LibraryCheck {
   private static void use(Library library) {
     Object unused =
         switch (library) {
-          // the newest API that Rondo uses
-          case GRPC -> LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY;
-          case NETTY -> new DefaultHttp2HeadersDecoder();
+          case GRPC -> StatusOr.class; // new in the oldest supported version
+          case NETTY -> useNetty();
           case PROTOBUF -> StatusResponse.newBuilder().setVersion("3").build().toByteArray();
           case GUAVA -> library; // no check needed, because gRPC uses Guava immediately
         };
+  }
+
+  private static Object useNetty() {
+    try {
+      // Since gRPC 1.86, this initialization needs a class that Netty 4.1 lacks.
+      Class.forName("io.grpc.netty.GrpcHttp2ConnectionHandler");
+    } catch (ClassNotFoundException e) {
+      // The class is internal to gRPC, and the client can work without it.
+    }
+    return new DefaultHttp2HeadersDecoder();
   }
 }

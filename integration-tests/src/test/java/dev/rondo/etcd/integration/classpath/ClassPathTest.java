@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.classpath;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.UserAgents;
@@ -68,7 +69,8 @@ class ClassPathTest {
           HostApplication.OLD_GRPC_API,
           HostApplication.OLD_PROTOBUF,
           HostApplication.OLD_EPOLL,
-          HostApplication.MIXED_NETTY);
+          HostApplication.MIXED_NETTY,
+          HostApplication.NEW_GRPC_OLD_NETTY);
 
   private static final Pattern LIBRARY =
       Pattern.compile("(grpc-core|grpc-netty|netty-common|protobuf-java|guava)-(\\d.*)\\.jar");
@@ -284,6 +286,22 @@ class ClassPathTest {
         CompanionProgram.class);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"OLDEST", "NEWEST"})
+  void theClientFailsOverWithoutGrpcsInternalReconnectOption(HostApplication host)
+      throws Exception {
+    List<File> classPath =
+        classPaths.of(
+            host, List.of("rondo-client", "rondo-companion-server"), Resolution.MAVEN_FIRST);
+    classPath.replaceAll(
+        file ->
+            file.getName().matches("grpc-(api|core)-\\d.*")
+                ? withRenamedField("DISABLE_SUBCHANNEL_RECONNECT_KEY", file)
+                : file);
+
+    assertWorks(classPath, CompanionProgram.class);
+  }
+
   @ParameterizedTest(name = "{1}, {2}")
   @CsvSource({
     "netty-resolver-dns, io/netty/resolver/dns/DnsNameResolver, http://m0.etcd.test:2379",
@@ -311,7 +329,8 @@ class ClassPathTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OLD_GRPC", "OLD_GRPC_API", "OLD_PROTOBUF", "MIXED_NETTY"})
+  @EnumSource(
+      names = {"OLD_GRPC", "OLD_GRPC_API", "OLD_PROTOBUF", "MIXED_NETTY", "NEW_GRPC_OLD_NETTY"})
   void anOutdatedLibraryIsReportedAsIncompatible(HostApplication host) throws Exception {
     List<File> classPath = classPaths.of(host, List.of("rondo-client"), Resolution.MAVEN_LAST);
 
@@ -333,6 +352,26 @@ class ClassPathTest {
       Path copy = Files.copy(jar.toPath(), folder.resolve(jar.getName()));
       try (FileSystem content = FileSystems.newFileSystem(copy)) {
         Files.delete(content.getPath(entry));
+      }
+      return copy.toFile();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns a copy of the jar in which the field and all of its uses have another name. */
+  private File withRenamedField(String field, File jar) {
+    String other = "_".repeat(field.length()); // the same length keeps the class files valid
+    try {
+      Path copy = Files.copy(jar.toPath(), folder.resolve(jar.getName()));
+      try (FileSystem content = FileSystems.newFileSystem(copy);
+          Stream<Path> entries = Files.walk(content.getPath("/"))) {
+        for (Path entry : entries.filter(Files::isRegularFile).toList()) {
+          String bytes = Files.readString(entry, ISO_8859_1);
+          if (bytes.contains(field)) {
+            Files.writeString(entry, bytes.replace(field, other), ISO_8859_1);
+          }
+        }
       }
       return copy.toFile();
     } catch (IOException e) {

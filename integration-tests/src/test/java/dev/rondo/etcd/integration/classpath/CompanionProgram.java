@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLConnection;
 
-/** Uses a companion cluster in this JVM, on the class path of this JVM. */
+/** Uses a companion cluster in this JVM and fails over, on the class path of this JVM. */
 public final class CompanionProgram {
   private CompanionProgram() {}
 
@@ -17,6 +17,7 @@ public final class CompanionProgram {
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       etcd.kv().put("here", "we are");
       String json = getByGateway(cluster.endpoints().get(0));
+      cluster.awaitLeader().kill();
       System.out.println(
           etcd.kv().get("here").isPresent() && json.contains("\"count\":\"1\"")
               ? ClientProgram.LAST_WORDS

@@ -23,7 +23,7 @@ enum HostApplication {
       "an old protobuf alone", List.of(), List.of("com.google.protobuf:protobuf-java:3.19.6")),
   OLD_EPOLL(
       "a native transport older than the rest of Netty",
-      List.of("io.netty:netty-bom:4.2.21.Final"),
+      List.of("io.netty:netty-bom:4.2.22.Final"),
       List.of(
           "io.netty:netty-transport-native-epoll:jar:linux-x86_64:4.1.86.Final",
           "io.netty:netty-transport-classes-epoll:4.1.86.Final")),
@@ -31,6 +31,10 @@ enum HostApplication {
       "an old native transport that brings a part of its Netty",
       List.of(),
       List.of("io.netty:netty-transport-native-epoll:jar:linux-x86_64:4.1.86.Final")),
+  NEW_GRPC_OLD_NETTY(
+      "a gRPC that needs a newer Netty",
+      List.of("io.grpc:grpc-bom:1.86.0", "io.netty:netty-bom:4.1.135.Final"),
+      List.of()),
   OLDEST(
       "the oldest libraries of the range",
       List.of(
@@ -41,8 +45,8 @@ enum HostApplication {
   NEWEST(
       "the newest libraries of the range",
       List.of(
-          "io.grpc:grpc-bom:1.85.1",
-          "io.netty:netty-bom:4.2.21.Final",
+          "io.grpc:grpc-bom:1.86.0",
+          "io.netty:netty-bom:4.2.22.Final",
           "com.google.protobuf:protobuf-bom:4.36.2"),
       List.of("com.google.guava:guava:33.8.0-jre", "org.slf4j:slf4j-api:2.0.20")),
   SPRING_BOOT_3(

@@ -17,6 +17,9 @@ import java.util.function.BooleanSupplier;
  * do. While the lane is stalled, they wait in that order.
  */
 public final class Lane extends AbstractExecutorService implements ScheduledExecutorService {
+  /** Replaces the backoff of a failed subchannel, which gRPC draws without the seed. */
+  private static final Duration GRPC_BACKOFF = Duration.ofSeconds(1);
+
   private final EventLoop loop;
   private final String name;
   private final BooleanSupplier isStalled;
@@ -89,7 +92,12 @@ public final class Lane extends AbstractExecutorService implements ScheduledExec
     if (isShutDown) {
       throw new RejectedExecutionException(name + " is shut down");
     }
-    return loop.add(this, unit.toNanos(delay), task);
+    return loop.add(this, isGrpcBackoff(task) ? GRPC_BACKOFF.toNanos() : unit.toNanos(delay), task);
+  }
+
+  private static boolean isGrpcBackoff(Runnable task) {
+    return task.getClass().getName().startsWith("io.grpc.")
+        && task.toString().contains("EndOfCurrentBackoff");
   }
 
   @Override
