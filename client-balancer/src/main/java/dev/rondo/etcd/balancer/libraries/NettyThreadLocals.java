@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.libraries;
 
 import io.netty.util.concurrent.FastThreadLocal;
-import io.netty.util.internal.InternalThreadLocalMap;
 import java.util.function.Supplier;
 
 /**
@@ -10,7 +9,7 @@ import java.util.function.Supplier;
  * <p>Netty leaves a map in each thread that builds a channel, sends a request or reads a response,
  * and only that thread can remove the map. An application server's threads outlive the application,
  * so code that may reach Netty on a caller's thread removes the map before it returns. A map that
- * existed before belongs to the application's own use of Netty, and is left alone.
+ * had entries before belongs to the application's own use of Netty, and is left alone.
  */
 public final class NettyThreadLocals {
   private static final boolean CAN_LEAK = canLeak();
@@ -19,7 +18,7 @@ public final class NettyThreadLocals {
 
   private static boolean canLeak() {
     try {
-      ClassLoader netty = InternalThreadLocalMap.class.getClassLoader();
+      ClassLoader netty = FastThreadLocal.class.getClassLoader();
       // An executable jar of Spring Boot has its own class loader, but is never undeployed.
       return NettyFlightRecorder.isUnloadable(netty)
           && !netty.getClass().getName().startsWith("org.springframework.boot.loader.");
@@ -45,7 +44,7 @@ public final class NettyThreadLocals {
    * #removeIf}, this replaces {@link #removeAfter} where each call would allocate a lambda.
    */
   public static boolean needsRemoval() {
-    return CAN_LEAK && InternalThreadLocalMap.getIfSet() == null;
+    return CAN_LEAK && FastThreadLocal.size() == 0;
   }
 
   /** Removes this thread's map if {@link #needsRemoval} has returned true. */

@@ -531,6 +531,41 @@ class ArchitectureTest {
   }
 
   @Test
+  void theManualListsEveryInternalApiOfGrpcAndNettyThatIsUsed() throws IOException {
+    List<String> listed =
+        Pattern.compile("(?m)^\\| `(io\\.(?:grpc|netty)\\.[\\w.]+)` \\|")
+            .matcher(Files.readString(Path.of("../docs/decisions/library-range.md")))
+            .results()
+            .map(row -> row.group(1))
+            .toList();
+
+    assertThat(
+            Stream.concat(CLASSES.stream(), COMPANION_CLASSES.stream())
+                .flatMap(ArchitectureTest::internalApiUsedBy)
+                .distinct())
+        .containsExactlyInAnyOrderElementsOf(listed);
+  }
+
+  private static Stream<String> internalApiUsedBy(JavaClass type) {
+    Stream<String> types =
+        type.getDirectDependenciesFromSelf().stream()
+            .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+            .filter(ArchitectureTest::isInternal)
+            .map(target -> target.getName().replaceFirst("\\$.*", ""));
+    Stream<String> members =
+        type.getAccessesFromSelf().stream()
+            .map(JavaAccess::getTarget)
+            .filter(target -> target.isAnnotatedWith("io.grpc.Internal"))
+            .map(target -> target.getOwner().getName() + "." + target.getName());
+    return Stream.concat(types, members);
+  }
+
+  private static boolean isInternal(JavaClass type) {
+    return type.getName().matches("io\\.(grpc|netty)\\b.*\\.(internal\\.|Internal).*")
+        || type.isAnnotatedWith("io.grpc.Internal");
+  }
+
+  @Test
   void noTwoPackagesImportEachOther() {
     SlicesRuleDefinition.slices()
         .matching("(**)")
