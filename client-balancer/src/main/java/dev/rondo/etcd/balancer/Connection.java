@@ -129,7 +129,8 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    *
    * @param urls at least one endpoint, in the format of {@link
    *     ConnectionBuilder#endpoints(Collection)}. Endpoints without a scheme use TLS if this
-   *     connection does.
+   *     connection does. If it has credentials and no TLS, remote endpoints need a scheme, unless
+   *     the application has already chosen {@code http} for this connection.
    * @throws IllegalArgumentException if {@code urls} is invalid, or if its scheme differs from the
    *     scheme that the connection was built with. In that case, the endpoints are unchanged.
    */
@@ -160,7 +161,8 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    *
    * @param urls at least one endpoint, in the format of {@link
    *     ConnectionBuilder#endpoints(Collection)}. Endpoints without a scheme use TLS if this
-   *     connection does.
+   *     connection does. If it has credentials and no TLS, remote endpoints need a scheme, unless
+   *     the application has already chosen {@code http} for this connection.
    * @throws IllegalArgumentException if {@code urls} is invalid
    */
   Connection connectTo(Collection<String> urls);

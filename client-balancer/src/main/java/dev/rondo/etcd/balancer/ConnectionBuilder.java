@@ -104,6 +104,11 @@ public final class ConnectionBuilder<T> {
    * client uses {@code https} if you call {@link #tls}, before or after this method, and {@code
    * http} otherwise.
    *
+   * <p>That default never sends a password or a token to another machine in plaintext. With
+   * credentials and without TLS settings, {@link #build} therefore requires a scheme, unless all
+   * endpoints are {@code localhost} or loopback addresses, and neither {@link #followMembers} nor
+   * {@link #httpProxy} is set.
+   *
    * <p>Each string may contain several endpoints, such as {@code "10.0.0.1:2379,10.0.0.2:2379"},
    * separated by commas, semicolons, spaces or line breaks. Quotes, brackets around the list and a
    * byte order mark are ignored.
@@ -221,8 +226,8 @@ public final class ConnectionBuilder<T> {
    * Authenticates with a user name and a password. The client logs in before the first call, and
    * again whenever a server rejects its token.
    *
-   * <p>Without TLS, the password is sent in plaintext. If authentication is disabled in the
-   * cluster, calls are made without a token.
+   * <p>With {@code http://} endpoints, the password is sent in plaintext. If authentication is
+   * disabled in the cluster, calls are made without a token.
    *
    * <p>You can pass the untrimmed contents of a file as the name or the password. If the server
    * rejects the credentials, the client tries again without trailing line breaks and without a
@@ -650,8 +655,10 @@ public final class ConnectionBuilder<T> {
    * Connection#awaitReady}.
    *
    * @throws IllegalStateException if neither or both of {@code endpoints} and {@link #discover} are
-   *     set, if TLS settings are combined with plaintext endpoints, or if {@link #httpProxy} or
-   *     {@link #followMembers} is combined with Unix domain sockets
+   *     set, if TLS settings are combined with plaintext endpoints, if credentials are combined
+   *     with {@linkplain #endpoints(Collection) remote endpoints that have neither a scheme nor TLS
+   *     settings}, or if {@link #httpProxy} or {@link #followMembers} is combined with Unix domain
+   *     sockets
    * @throws EtcdException with {@link Code#INCOMPATIBLE_LIBRARY} if a library on the class path
    *     lacks a class or method that the client needs
    */
@@ -683,6 +690,8 @@ public final class ConnectionBuilder<T> {
     List<Endpoint> endpoints = givenEndpoints.withDefault(tls != null);
     return new EndpointSource(
         scheme(endpoints),
+        // A drop-in replacement keeps the other library's meaning of an endpoint without a scheme.
+        givenEndpoints.hasScheme() || discovery != null || dropIn != null,
         endpoints,
         discovery == null ? null : discovery.source(),
         memberSync == null ? null : memberSync.source(),

@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +38,13 @@ final class ConnectionFactory {
       checkTcp("httpProxy", settings.proxy(), endpoint);
     }
     Endpoints.checkNames(source.fixed(), tls);
-    warnIfUnencrypted(settings.user(), source.scheme());
     Environment environment = settings.environment();
     Scheduler scheduler = environment == null ? Scheduler.start() : environment.newScheduler();
     try {
       return NettyThreadLocals.removeAfter(
           () -> {
             LibraryCheck.run();
+            checkPlaintext(settings, source); // needs Netty
             return new GrpcConnection(settings, source, tls, listener, observers, scheduler);
           });
     } catch (LinkageError e) {
@@ -76,11 +77,16 @@ final class ConnectionFactory {
   }
 
   /**
-   * Warns if credentials are sent without TLS. Unix domain sockets are exempt, because their data
-   * does not leave the machine.
+   * Rejects credentials without TLS unless the application has chosen plaintext, and otherwise
+   * warns. Unix domain sockets are exempt, because their data does not leave the machine.
    */
-  private static void warnIfUnencrypted(@Nullable UserCredentials user, Endpoint.Scheme scheme) {
-    if (user != null && !scheme.isSecure() && !scheme.isSocketFile()) {
+  private static void checkPlaintext(ConnectionSettings settings, EndpointSource source) {
+    Optional<String> violation = PlaintextRule.violation(settings, source);
+    if (violation.isPresent()) {
+      throw new IllegalStateException(violation.get());
+    }
+    UserCredentials user = settings.user();
+    if (user != null && source.scheme() == Endpoint.Scheme.HTTP) {
       ConnectionLog.get()
           .warn(
               "{} is sent without TLS, where others may read it: use https endpoints", user.name());

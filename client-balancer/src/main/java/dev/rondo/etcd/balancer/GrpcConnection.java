@@ -91,6 +91,7 @@ final class GrpcConnection
   private final Discovery discovery;
   private final OutageLog outages;
   private final LatestValue<List<KnownMember>> members = new LatestValue<>();
+  private volatile boolean isSchemeChosen; // by the builder, or by replaceEndpoints
 
   /**
    * Wakes up the threads in {@link #await}. The future is completed and replaced when the state of
@@ -124,6 +125,7 @@ final class GrpcConnection
     this.observers = new CallObservers(scheduler);
     firstObservers.forEach(observers::add);
     this.scheme = source.scheme();
+    this.isSchemeChosen = source.isSchemeChosen();
     this.dns = new DnsClient(settings.dnsServers(), scheduler::nanoTime);
     this.credentials =
         new ConnectionCredentials(
@@ -294,8 +296,9 @@ final class GrpcConnection
 
   @Override
   public void replaceEndpoints(Collection<String> urls) {
-    List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure()).list();
-    if (given.get(0).scheme() != scheme) {
+    EndpointSource source = parse(urls);
+    List<Endpoint> given = source.fixed();
+    if (source.scheme() != scheme) {
       throw new IllegalArgumentException(
           "endpoints must keep the scheme that the connection was built with, "
               + scheme
@@ -306,6 +309,19 @@ final class GrpcConnection
     requireOpen("replaceEndpoints");
     discovery.stop();
     channel.endpoints(given);
+    isSchemeChosen = source.isSchemeChosen();
+  }
+
+  /** Parses endpoints that get this connection's credentials and, by default, its use of TLS. */
+  private EndpointSource parse(Collection<String> urls) {
+    Endpoints given = Endpoints.parse(urls, scheme.isSecure());
+    boolean inheritsHttp = isSchemeChosen && scheme == Endpoint.Scheme.HTTP;
+    EndpointSource source = EndpointSource.of(given.list(), given.hasScheme() || inheritsHttp);
+    Optional<String> violation = PlaintextRule.violation(settings, source);
+    if (violation.isPresent()) {
+      throw new IllegalArgumentException(violation.get());
+    }
+    return source;
   }
 
   @Override
@@ -324,9 +340,7 @@ final class GrpcConnection
   @Override
   public Connection connectTo(Collection<String> urls) {
     requireOpen("connectTo");
-    List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure()).list();
-    return ConnectionFactory.open(
-        settings, EndpointSource.of(given), credentials.tls(), event -> {}, List.of());
+    return ConnectionFactory.open(settings, parse(urls), credentials.tls(), event -> {}, List.of());
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class MemberConnection implements AutoCloseable {
    * for a new connection to become ready.
    */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Matches a host name or an IP address. */
+  private static final Pattern HOST = Pattern.compile("\\w[\\w.-]*|.*:.*");
 
   private final Supplier<Connection> connector;
   private final MembershipHistory history;
@@ -60,7 +64,20 @@ final class MemberConnection implements AutoCloseable {
     List<EndpointStatus> all = client.endpoints();
     List<EndpointStatus> own = all.stream().filter(each -> !isOfAnotherCluster(each)).toList();
     return client.connectTo(
-        (own.isEmpty() ? all : own).stream().map(each -> each.endpoint().toString()).toList());
+        texts((own.isEmpty() ? all : own).stream().map(EndpointStatus::endpoint)));
+  }
+
+  /**
+   * Returns the endpoints without {@code http://}. That scheme would allow credentials in
+   * plaintext, which only the application may choose. Hosts that cannot exist are left out, because
+   * they are invalid without a scheme.
+   */
+  private static List<String> texts(Stream<Endpoint> endpoints) {
+    return endpoints
+        .filter(
+            each -> each.scheme() != Endpoint.Scheme.HTTP || HOST.matcher(each.host()).matches())
+        .map(each -> each.toString().replaceFirst("^http://", ""))
+        .toList();
   }
 
   private static boolean isOfAnotherCluster(EndpointStatus status) {
@@ -83,11 +100,10 @@ final class MemberConnection implements AutoCloseable {
     Stream<Endpoint> advertised =
         members.stream().map(Member::clientUrls).flatMap(List::stream).map(Endpoint::parse);
     connection.replaceEndpoints(
-        Stream.concat(known.stream(), advertised)
-            .filter(endpoint -> endpoint.scheme() == known.get(0).scheme())
-            .distinct()
-            .map(Endpoint::toString)
-            .toList());
+        texts(
+            Stream.concat(known.stream(), advertised)
+                .filter(endpoint -> endpoint.scheme() == known.get(0).scheme())
+                .distinct()));
     return connection;
   }
 

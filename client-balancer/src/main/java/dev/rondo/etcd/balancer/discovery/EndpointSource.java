@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Describes where a connection gets its endpoints from.
  *
  * @param scheme the scheme of all endpoints
+ * @param isSchemeChosen false if {@code scheme} is only the default for endpoints without one
  * @param fixed the configured endpoints; empty if they come from SRV records
  * @param srv the SRV records to look up; null if the endpoints are fixed
  * @param members how to follow the member list; null if it is not used
@@ -21,13 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record EndpointSource(
     Endpoint.Scheme scheme,
+    boolean isSchemeChosen,
     List<Endpoint> fixed,
     @Nullable Srv srv,
     @Nullable Members members,
     boolean allowsNewCluster) {
   /** Returns a source with only these fixed endpoints. The list must not be empty. */
-  public static EndpointSource of(List<Endpoint> fixed) {
-    return new EndpointSource(fixed.get(0).scheme(), fixed, null, null, false);
+  public static EndpointSource of(List<Endpoint> fixed, boolean isSchemeChosen) {
+    return new EndpointSource(fixed.get(0).scheme(), isSchemeChosen, fixed, null, null, false);
   }
 
   /**

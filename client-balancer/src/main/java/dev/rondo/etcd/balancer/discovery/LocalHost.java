@@ -10,14 +10,14 @@ import java.net.InetSocketAddress;
  * advertises such a URL, the URL leads each client to its own machine, which may not be the
  * member's.
  */
-final class LocalHost {
+public final class LocalHost {
   private LocalHost() {}
 
   /**
    * Returns whether the endpoint is {@code localhost}, a loopback or wildcard address, or a Unix
    * domain socket. Does not resolve host names.
    */
-  static boolean isLocal(Endpoint endpoint) {
+  public static boolean isLocal(Endpoint endpoint) {
     if (endpoint.scheme().isSocketFile() || endpoint.host().equals("localhost")) {
       return true;
     }

@@ -1,0 +1,47 @@
+package dev.rondo.etcd.balancer;
+
+import dev.rondo.etcd.balancer.connector.ConnectionSettings;
+import dev.rondo.etcd.balancer.discovery.EndpointSource;
+import dev.rondo.etcd.balancer.discovery.LocalHost;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.login.UserCredentials;
+import java.util.Optional;
+
+/**
+ * The rule that credentials leave this machine in plaintext only if the application has chosen
+ * that, for example with {@code http://}.
+ */
+final class PlaintextRule {
+  private PlaintextRule() {}
+
+  /** Returns the error message if the endpoints from {@code source} break the rule. */
+  static Optional<String> violation(ConnectionSettings settings, EndpointSource source) {
+    UserCredentials user = settings.user();
+    if (user == null || source.scheme() != Endpoint.Scheme.HTTP || source.isSchemeChosen()) {
+      return Optional.empty();
+    }
+    return remoteReceiver(settings, source)
+        .map(
+            receiver ->
+                user.name()
+                    + " would be sent in plaintext to "
+                    + receiver
+                    + ", because the client's endpoints have no scheme. Start them with https:// to"
+                    + " use TLS, or with http:// to allow plaintext");
+  }
+
+  private static Optional<String> remoteReceiver(
+      ConnectionSettings settings, EndpointSource source) {
+    for (Endpoint endpoint : source.fixed()) {
+      if (!LocalHost.isLocal(endpoint)) {
+        return Optional.of(endpoint.authority());
+      }
+    }
+    if (settings.proxy() != null) {
+      return Optional.of("the HTTP proxy");
+    }
+    return source.members() == null
+        ? Optional.empty()
+        : Optional.of("the hosts in the member list");
+  }
+}
