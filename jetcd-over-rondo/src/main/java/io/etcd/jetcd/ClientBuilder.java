@@ -86,9 +86,9 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Sets the endpoints, replacing any earlier endpoints or target. Only the host and port of each
-   * URL are used. In particular, {@code https} does not enable TLS; use {@link
-   * #sslContext(SslContext)} for that.
+   * Sets the endpoints, replacing any earlier endpoints or target. If any URL has the scheme {@code
+   * https}, the client uses TLS for all endpoints. Without an {@link #sslContext(SslContext)}, it
+   * then trusts the CAs in the JDK's trust store.
    *
    * @throws IllegalArgumentException if {@code urls} is empty, or if a URL has no host
    */
@@ -181,8 +181,8 @@ public final class ClientBuilder implements Cloneable {
   }
 
   /**
-   * Enables TLS with the given context. Without a context, the client does not use TLS, even for
-   * {@code https} endpoints.
+   * Enables TLS with the given context. Without a context, the client uses TLS only for {@code
+   * https} URLs, and trusts the CAs in the JDK's trust store.
    */
   public ClientBuilder sslContext(SslContext value) {
     sslContext = value;

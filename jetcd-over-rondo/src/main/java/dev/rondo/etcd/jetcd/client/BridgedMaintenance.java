@@ -122,17 +122,20 @@ final class BridgedMaintenance implements Maintenance {
 
   private <T> CompletableFuture<T> at(
       String target, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
-    List<String> addresses = GrpcTarget.parse(target).addresses();
+    GrpcTarget parsed = GrpcTarget.parse(target);
+    List<String> addresses = parsed.addresses();
+    List<String> urls = parsed.isHttps() ? List.of("https://" + addresses.get(0)) : addresses;
     Optional<Endpoint> known =
         connection.endpoints().stream()
             .map(EndpointStatus::endpoint)
             .filter(endpoint -> addresses.contains(endpoint.authority()))
+            .filter(endpoint -> endpoint.isSecure() || !parsed.isHttps())
             .findFirst();
     return calls.start(
         () ->
             known.isPresent()
                 ? atEndpoint(known.get(), calls, call)
-                : overNewConnection(addresses, calls, call));
+                : overNewConnection(urls, calls, call));
   }
 
   /**

@@ -19,6 +19,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,7 +61,7 @@ public final class BuilderSettings {
     } else {
       to.endpoints(target.addresses());
     }
-    if (from.sslContext() != null) {
+    if (from.sslContext() != null || hasHttps(from, target)) {
       to.tls(tls(from, target));
     }
     if (hasLogin(from)) {
@@ -118,8 +119,17 @@ public final class BuilderSettings {
     BridgeProperties.exactlyOnce().ifPresent(to::exactlyOnce);
   }
 
+  /** Looks at the endpoints too, because their target has lost the schemes. */
+  private static boolean hasHttps(ClientBuilder from, GrpcTarget target) {
+    return target.isHttps()
+        || from.endpoints().stream().map(URI::getScheme).anyMatch("https"::equalsIgnoreCase);
+  }
+
   private static Tls tls(ClientBuilder from, GrpcTarget target) {
-    Tls.Builder tls = Tls.builder().nettyContext(NettySslContext.of(from.sslContext()));
+    Tls.Builder tls = Tls.builder();
+    if (from.sslContext() != null) {
+      tls.nettyContext(NettySslContext.of(from.sslContext()));
+    }
     String authority = authority(from, target);
     if (!authority.isEmpty()) {
       // Strip the port and any IPv6 brackets.

@@ -110,6 +110,11 @@ public record GrpcTarget(String scheme, String authority, String path) {
         : Stream.of(path.split(",", -1)).distinct().toList();
   }
 
+  /** Returns whether the target is an {@code https} URL, which always means TLS. */
+  public boolean isHttps() {
+    return scheme.equals("https");
+  }
+
   boolean isSrv() {
     return scheme.equals(SRV);
   }

@@ -2,11 +2,9 @@ package dev.rondo.etcd.jetcd.settings;
 
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
-import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,9 +59,6 @@ final class UnusedSettings {
           "the client does not authenticate, because the user or the password is missing or empty;"
               + " set both or neither");
     }
-    if (builder.sslContext() == null) {
-      logWithoutTls(builder, target);
-    }
     if (builder.discovery() && !target.isSrv()) {
       log.warn(
           "discovery has no effect, because the client was not given a DNS SRV name. Set exactly"
@@ -74,16 +69,6 @@ final class UnusedSettings {
           "a dns target is one endpoint: the client resolves its name with the system's DNS"
               + " servers, and connects to each member that it finds. No action is needed if the"
               + " name has an address for every member; otherwise list the members or use dns+srv");
-    }
-  }
-
-  private static void logWithoutTls(ClientBuilder builder, GrpcTarget target) {
-    if (Stream.concat(Stream.of(target.scheme()), builder.endpoints().stream().map(URI::getScheme))
-        .anyMatch("https"::equalsIgnoreCase)) {
-      log.warn(
-          "https endpoints are used without TLS, because no sslContext is set (jetcd does the"
-              + " same). The traffic is not encrypted; set an sslContext, or change the endpoints"
-              + " to http if the cluster does not use TLS");
     }
   }
 }

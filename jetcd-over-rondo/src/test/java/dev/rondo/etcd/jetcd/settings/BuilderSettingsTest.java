@@ -45,7 +45,6 @@ class BuilderSettingsTest {
         row(
             "does not authenticate",
             builder -> builder.user(ByteSequence.EMPTY).password(ByteSequence.EMPTY)),
-        row("used without TLS", builder -> builder.endpoints("https://etcd.test")),
         row("is one endpoint", builder -> builder.target("dns:///etcd.test:2379")));
   }
 
