@@ -37,7 +37,8 @@ public enum FailureKind {
   OUTSIDE_DOMAIN(
       true,
       "Check the SRV records. To allow targets outside the domain, set"
-          + " Tls.Builder.serverName(...), or pass their CA to Tls.Builder.trust(...)"),
+          + " Tls.Builder.serverName(...) to a name that all members' certificates include, or use"
+          + " endpoints(...) with followMembers(...) instead of discover(...)"),
   UNTRUSTED(true, "Pass the cluster's CA certificate to Tls.Builder.trust(...)"),
   WRONG_KEY_USAGE(
       true,

@@ -53,19 +53,6 @@ public final class CredentialBundle {
 
   private static final Pattern ILLEGAL_NAME = Pattern.compile("Illegal given domain name");
 
-  /** Where the trusted CAs come from. Reloading does not change the source. */
-  enum TrustSource {
-    /** The JDK's trust store, which has the public CAs. */
-    JDK,
-    /** Files that the application has chosen. */
-    FILES,
-    /**
-     * A TLS context that the application has supplied. The client cannot see which CAs it trusts.
-     */
-    CONTEXT
-  }
-
-  private final TrustSource trustSource; // has no meaning for plaintext
   private final @Nullable String authorityOverride;
   private volatile @Nullable SslContext context; // null for plaintext
   private volatile @Nullable Identity identity;
@@ -75,16 +62,14 @@ public final class CredentialBundle {
   private volatile @Nullable TrustManager trust;
   private boolean hasFallenBack; // guarded by this
 
-  private CredentialBundle(
-      @Nullable SslContext context, TrustSource trustSource, @Nullable String authorityOverride) {
-    this.trustSource = trustSource;
+  private CredentialBundle(@Nullable SslContext context, @Nullable String authorityOverride) {
     this.context = context;
     this.authorityOverride = authorityOverride;
   }
 
   /** Returns credentials for connections without TLS. */
   public static CredentialBundle plaintext() {
-    return new CredentialBundle(null, TrustSource.JDK, null);
+    return new CredentialBundle(null, null);
   }
 
   /**
@@ -99,8 +84,7 @@ public final class CredentialBundle {
    */
   public static CredentialBundle tls(
       List<X509Certificate> trusted, @Nullable Identity identity, @Nullable String fixedName) {
-    TrustSource source = trusted.isEmpty() ? TrustSource.JDK : TrustSource.FILES;
-    CredentialBundle bundle = new CredentialBundle(null, source, fixedName);
+    CredentialBundle bundle = new CredentialBundle(null, fixedName);
     bundle.reload(trusted, identity);
     return bundle;
   }
@@ -135,7 +119,7 @@ public final class CredentialBundle {
 
   /** Like {@link #tls(SSLContext, String)}, but takes Netty's {@code SslContext}. */
   public static CredentialBundle tls(SslContext context, @Nullable String fixedName) {
-    return new CredentialBundle(context, TrustSource.CONTEXT, fixedName);
+    return new CredentialBundle(context, fixedName);
   }
 
   /**
@@ -233,10 +217,6 @@ public final class CredentialBundle {
             own ->
                 new ClientCertificate(
                     own.getSubjectX500Principal().getName(), own.getNotAfter().toInstant()));
-  }
-
-  TrustSource trustSource() {
-    return trustSource;
   }
 
   /**

@@ -134,10 +134,11 @@ public final class HttpApi implements RequestHandler {
       MethodDescriptor<Message, Message> rpc, IncomingRequest request, ResponseWriter writer) {
     var name = rpc.getFullMethodName();
     for (var service : services) {
-      var method = service.getMethod(name);
-      if (method != null) {
-        GatewayCall.start(rpc, method, request, writer);
-        return;
+      for (var method : service.getMethods()) {
+        if (method.getMethodDescriptor().getFullMethodName().equals(name)) {
+          GatewayCall.start(rpc, method, request, writer);
+          return;
+        }
       }
     }
     writer.send(
