@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.internal.Internal;
 import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
+import dev.rondo.etcd.balancer.connector.TlsSettingNames;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
@@ -61,6 +62,7 @@ public final class ConnectionBuilder<T> {
   private List<InetSocketAddress> dnsServers = List.of();
   private boolean allowsNewCluster;
   private @Nullable Tls tls;
+  private TlsSettingNames tlsSettingNames = TlsSettingNames.OF_THE_BUILDER;
   private CallSettings calls = CallSettings.DEFAULT;
   private WriteSettings writes = WriteSettings.DEFAULT;
   private int maxResponseBytes = MessageMemory.maxResponseBytes();
@@ -106,8 +108,8 @@ public final class ConnectionBuilder<T> {
    *
    * <p>That default never sends a password or a token to another machine in plaintext. With
    * credentials and without TLS settings, {@link #build} therefore requires a scheme, unless all
-   * endpoints are {@code localhost} or loopback addresses, and neither {@link #followMembers} nor
-   * {@link #httpProxy} is set.
+   * endpoints and any {@link #httpProxy} are {@code localhost} or loopback addresses. {@link
+   * #followMembers} then ignores a member list with remote hosts.
    *
    * <p>Each string may contain several endpoints, such as {@code "10.0.0.1:2379,10.0.0.2:2379"},
    * separated by commas, semicolons, spaces or line breaks. Quotes, brackets around the list and a
@@ -223,15 +225,32 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Sets the names by which the advice in TLS errors refers to the TLS settings. This is for
+   * frameworks whose users set properties instead of calling {@link Tls.Builder}.
+   *
+   * @param trust where the trusted CAs are set, in place of {@code Tls.Builder.trust(...)}
+   * @param identity where the client certificate is set, in place of {@code
+   *     Tls.Builder.identity(...)}
+   * @param serverName where the server name is set, in place of {@code Tls.Builder.serverName(...)}
+   */
+  public ConnectionBuilder<T> tlsSettingNames(String trust, String identity, String serverName) {
+    tlsSettingNames =
+        new TlsSettingNames(
+            Required.value("trust", trust),
+            Required.value("identity", identity),
+            Required.value("serverName", serverName));
+    return this;
+  }
+
+  /**
    * Authenticates with a user name and a password. The client logs in before the first call, and
    * again whenever a server rejects its token.
    *
    * <p>With {@code http://} endpoints, the password is sent in plaintext. If authentication is
    * disabled in the cluster, calls are made without a token.
    *
-   * <p>You can pass the untrimmed contents of a file as the name or the password. If the server
-   * rejects the credentials, the client tries again without trailing line breaks and without a
-   * leading byte order mark.
+   * <p>The name and the password are sent exactly as given, including any line break. To read a
+   * password from a file, use {@link #userFrom(String, Path)}.
    *
    * @param user the user name; must not be empty
    * @param password must not be empty. The connection makes a copy, and erases that copy when it is
@@ -257,8 +276,8 @@ public final class ConnectionBuilder<T> {
    * again for each login, so the password can be rotated. {@link #userFrom(Supplier)} describes
    * what happens if etcd rejects the password.
    *
-   * @param passwordFile a text file of at most 64 KiB, in UTF-8, or in UTF-16 with a byte order
-   *     mark. Trailing line breaks are ignored.
+   * @param passwordFile a text file of at most 64 KiB, in UTF-8. A leading byte order mark and
+   *     trailing line breaks are ignored.
    * @throws IllegalArgumentException if the file cannot be read, is empty, or does not have this
    *     format
    */
@@ -680,6 +699,7 @@ public final class ConnectionBuilder<T> {
             proxy,
             dnsServers,
             srv != null && source.scheme().isSecure() ? srv.domain() : null,
+            tlsSettingNames,
             userAgent,
             dropIn,
             environment);

@@ -174,7 +174,17 @@ final class GrpcConnection
     this.tokens = user == null ? null : user.source().apply(forLogin, channel::tokenChanged);
     this.calls = GrpcCalls.of(context, settings.calls(), tokens);
     this.discovery =
-        new Discovery(source, dns, dnsOutages, calls, this::runBlocking, channel, events::dispatch);
+        new Discovery(
+            source,
+            dns,
+            dnsOutages,
+            calls,
+            this::runBlocking,
+            channel,
+            listed ->
+                PlaintextRule.violation(
+                    settings, EndpointSource.of(listed, source.isSchemeChosen())),
+            events::dispatch);
     channel.start();
     discovery.start();
     // skip in simulations, so that the first run equals later runs

@@ -37,11 +37,8 @@ final class PlaintextRule {
         return Optional.of(endpoint.authority());
       }
     }
-    if (settings.proxy() != null) {
-      return Optional.of("the HTTP proxy");
-    }
-    return source.members() == null
-        ? Optional.empty()
-        : Optional.of("the hosts in the member list");
+    return Optional.ofNullable(settings.proxy())
+        .filter(proxy -> !LocalHost.isLocal(proxy.address()))
+        .map(proxy -> "the HTTP proxy");
   }
 }

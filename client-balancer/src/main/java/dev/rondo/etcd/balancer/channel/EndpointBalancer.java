@@ -268,7 +268,10 @@ final class EndpointBalancer extends LoadBalancer {
     publisher.publish(
         targets,
         connectors.values(),
-        isMisconfigured() ? Reachability.misconfiguration(statuses()) : null);
+        isMisconfigured()
+            ? Reachability.misconfiguration(
+                statuses(), context.channel().settings().tlsSettingNames())
+            : null);
   }
 
   private void updateSearch() {

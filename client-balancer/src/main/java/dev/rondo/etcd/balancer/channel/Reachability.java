@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.connector.ConnectorStatus;
+import dev.rondo.etcd.balancer.connector.TlsSettingNames;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.MemberKey;
@@ -86,14 +87,22 @@ public final class Reachability {
    * @param within how long the caller has waited, such as {@code " within 5 s"}, or an empty string
    */
   public String unreachable(String within) {
-    return unreachable(within, channel.connectorStatuses(), discoveryFailure.get());
+    return unreachable(
+        within,
+        channel.connectorStatuses(),
+        discoveryFailure.get(),
+        channel.settings().tlsSettingNames());
   }
 
   private static String unreachable(
-      String within, List<ConnectorStatus> statuses, Optional<String> discoveryFailure) {
+      String within,
+      List<ConnectorStatus> statuses,
+      Optional<String> discoveryFailure,
+      TlsSettingNames names) {
     String advice =
         statuses.stream()
-            .flatMap(status -> status.lastFailure().flatMap(why -> why.kind().advice()).stream())
+            .flatMap(
+                status -> status.lastFailure().flatMap(why -> why.kind().advice(names)).stream())
             .distinct()
             .map(sentence -> ". " + sentence)
             .collect(Collectors.joining());
@@ -105,12 +114,12 @@ public final class Reachability {
   }
 
   /** Returns the status with which calls fail when all endpoints are misconfigured. */
-  static Status misconfiguration(List<ConnectorStatus> statuses) {
+  static Status misconfiguration(List<ConnectorStatus> statuses, TlsSettingNames names) {
     return Status.UNAVAILABLE.withCause(
         new MisconfigurationException(
             code(statuses),
             new EtcdException.Call("connect", null, 0),
-            unreachable("", statuses, Optional.empty()),
+            unreachable("", statuses, Optional.empty(), names),
             statuses.get(0).description().flatMap(EndpointFailure::cause).orElse(null)));
   }
 

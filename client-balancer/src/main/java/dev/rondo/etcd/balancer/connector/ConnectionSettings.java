@@ -45,6 +45,7 @@ public record ConnectionSettings(
     @Nullable HttpProxy proxy,
     List<InetSocketAddress> dnsServers,
     @Nullable SrvDomain srvDomain,
+    TlsSettingNames tlsSettingNames,
     String userAgent,
     @Nullable DropInSettings dropIn,
     @Nullable Environment environment) {

@@ -31,15 +31,13 @@ public enum FailureKind {
   WRONG_SCHEME(true, "Change the scheme of the endpoints"),
   NOT_ETCD(true, "Use one of etcd's --advertise-client-urls"),
   EXPIRED(true, "Renew the certificate of the server or its CA, or correct the clock"),
-  WRONG_NAME(
-      true,
-      "Use a host name that is listed in the certificate, or set Tls.Builder.serverName(...)"),
+  WRONG_NAME(true, "Use a host name that is listed in the certificate, or set {serverName}"),
   OUTSIDE_DOMAIN(
       true,
       "Check the SRV records. To allow targets outside the domain, set"
-          + " Tls.Builder.serverName(...) to a name that all members' certificates include, or use"
+          + " {serverName} to a name that all members' certificates include, or use"
           + " endpoints(...) with followMembers(...) instead of discover(...)"),
-  UNTRUSTED(true, "Pass the cluster's CA certificate to Tls.Builder.trust(...)"),
+  UNTRUSTED(true, "Pass the cluster's CA certificate to {trust}"),
   WRONG_KEY_USAGE(
       true,
       "The server's certificate needs the key usage digitalSignature and the extended key usage"
@@ -47,7 +45,7 @@ public enum FailureKind {
   /** Any other fault of the server's certificate, which the failure's description explains. */
   BAD_CERTIFICATE(true, ""),
   CLIENT_CERTIFICATE_REJECTED(
-      true, "Pass a client certificate that the server trusts to Tls.Builder.identity(...)"),
+      true, "Pass a client certificate that the server trusts to {identity}"),
   /** Any other reason. There is no advice for this kind. */
   OTHER(false, "");
 
@@ -117,8 +115,8 @@ public enum FailureKind {
   }
 
   /** Returns the sentence of advice to append to an error message, or empty if there is none. */
-  public Optional<String> advice() {
-    return advice.isEmpty() ? Optional.empty() : Optional.of(advice);
+  public Optional<String> advice(TlsSettingNames names) {
+    return advice.isEmpty() ? Optional.empty() : Optional.of(names.fillIn(advice));
   }
 
   /** Returns whether the client has rejected the server's certificate, or the reverse. */

@@ -133,7 +133,7 @@ public final class CredentialBundle {
         trusted.stream().anyMatch(BoringSslLimits::needsJdkTls)
             || (identity != null && BoringSslLimits.needsJdkTls(identity));
     try {
-      use(UnderscoreTrustManager.trusting(trusted), identity, needsJdk);
+      use(ServerTrustManager.trusting(trusted), identity, needsJdk);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           "the tls settings cannot be used: "

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ public final class Discovery {
   private final List<PeriodicRefresh> refreshes = new ArrayList<>();
 
   private final boolean usesDns;
+  private final Function<List<Endpoint>, Optional<String>> objection;
   private final ActiveEndpointGroups groups;
   private final Map<String, String> failures = new HashMap<>(); // each source's current failure
   private List<Endpoint> members = List.of();
@@ -74,6 +76,7 @@ public final class Discovery {
    * @param calls is used to read the member list
    * @param lookups runs the DNS lookups, which block
    * @param channel receives the endpoints that are found
+   * @param objection returns why the client must not use these endpoints from the member list
    * @param events is notified of endpoint changes and failed lookups
    */
   public Discovery(
@@ -83,7 +86,9 @@ public final class Discovery {
       Calls calls,
       Executor lookups,
       EndpointChannel channel,
+      Function<List<Endpoint>, Optional<String>> objection,
       Consumer<ConnectionEvent> events) {
+    this.objection = objection;
     this.dnsOutages = dnsOutages;
     this.calls = calls;
     this.scheduler = calls.scheduler();
@@ -233,15 +238,25 @@ public final class Discovery {
 
   private void memberListReceived(@Nullable List<Endpoint> answer, @Nullable Throwable failure) {
     if (answer != null) {
-      failures.remove(MEMBER_LIST);
-      members = answer;
-      updateEndpoints();
+      objection.apply(answer).ifPresentOrElse(this::ignoreMemberList, () -> useMemberList(answer));
       return;
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    String reason = MemberLookup.reason(cause);
-    if (reportFailure(MEMBER_LIST, reason)
-        && cause instanceof MemberLookup.MemberListMismatchException) {
+    if (cause instanceof MemberLookup.MemberListMismatchException) {
+      ignoreMemberList(MemberLookup.reason(cause));
+    } else {
+      reportFailure(MEMBER_LIST, MemberLookup.reason(cause));
+    }
+  }
+
+  private void useMemberList(List<Endpoint> answer) {
+    failures.remove(MEMBER_LIST);
+    members = answer;
+    updateEndpoints();
+  }
+
+  private void ignoreMemberList(String reason) {
+    if (reportFailure(MEMBER_LIST, reason)) {
       log.warn("ignoring the member list and keeping the current endpoints: {}", reason);
     }
   }

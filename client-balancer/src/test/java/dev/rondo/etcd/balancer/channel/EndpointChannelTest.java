@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.connector.ChannelListener;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
+import dev.rondo.etcd.balancer.connector.TlsSettingNames;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.DnsClient;
 import dev.rondo.etcd.balancer.dns.DnsOutageLog;
@@ -73,6 +74,7 @@ class EndpointChannelTest {
                   null,
                   List.of(),
                   null,
+                  TlsSettingNames.OF_THE_BUILDER,
                   "test",
                   null,
                   null),

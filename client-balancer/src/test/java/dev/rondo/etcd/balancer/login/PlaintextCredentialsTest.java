@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
@@ -14,6 +15,7 @@ import dev.rondo.etcd.balancer.UserPassword;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Wiretap;
@@ -21,7 +23,10 @@ import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateResponse;
+import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.Member;
+import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.io.IOException;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,6 +63,7 @@ class PlaintextCredentialsTest {
     TOKEN_SUPPLIER
   }
 
+  @RegisterExtension final CapturedLog log = new CapturedLog();
   @AutoClose private final ScriptedServer server = answering(ScriptedServer.start());
   @AutoClose private final Wiretap wire = Wiretap.before(server.port());
   @AutoClose private final DnsServer dns = DnsServer.start(new DnsRecords());
@@ -142,16 +149,39 @@ class PlaintextCredentialsTest {
   }
 
   @Test
-  void aLoopbackEndpointNeedsASchemeIfTheClientFollowsTheMemberList() {
-    var builder = withPassword().endpoints(loopback).followMembers(MemberSync.DEFAULT);
+  void aClientOfLoopbackIgnoresAMemberListWithARemoteHost() {
+    try (Connection connection = followingTo(remote)) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(log.text())
+                      .contains("ignoring the member list", "in plaintext to " + remote));
+      get(connection);
 
-    assertThatIllegalStateException()
-        .isThrownBy(() -> openAndGet(builder::build))
-        .withMessageContaining("in plaintext to the hosts in the member list");
+      assertThat(connection.endpoints())
+          .map(each -> each.endpoint().authority())
+          .containsExactly(loopback);
+    }
+    assertThat(wire.sent()).isEmpty();
   }
 
   @Test
-  void aLoopbackEndpointNeedsASchemeBehindAnHttpProxy() {
+  void aClientOfLoopbackFollowsAMemberListOfLoopbackAddresses() {
+    try (Connection connection = followingTo("127.0.0.1:" + wire.port())) {
+      await().until(() -> connection.endpoints().get(0).endpoint().port() == wire.port());
+    }
+  }
+
+  private Connection followingTo(String advertised) {
+    var member = Member.newBuilder().setID(1).setName("m").addClientURLs("http://" + advertised);
+    server.on(
+        ClusterGrpc.getMemberListMethod(),
+        (request, call) -> call.reply(MemberListResponse.newBuilder().addMembers(member).build()));
+    return withPassword().endpoints(loopback).followMembers(MemberSync.DEFAULT).build();
+  }
+
+  @Test
+  void aLoopbackEndpointNeedsASchemeBehindARemoteHttpProxy() {
     var builder = withPassword().endpoints(loopback).httpProxy(remote);
 
     assertThatIllegalStateException()

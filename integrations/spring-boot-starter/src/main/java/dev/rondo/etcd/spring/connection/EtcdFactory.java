@@ -85,6 +85,10 @@ public final class EtcdFactory {
   }
 
   private void setNetwork(BundleTls tls) {
+    builder.tlsSettingNames(
+        "the truststore of the SSL bundle in rondo.etcd.ssl.bundle",
+        "the keystore of the SSL bundle in rondo.etcd.ssl.bundle",
+        "rondo.etcd.ssl.server-name");
     if (properties.ssl().isSet()) {
       set("ssl", tls, given -> builder.tls(given.current()));
     }

@@ -25,7 +25,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * <p>The JDK rejects a host name with an underscore even if the certificate includes it. For such a
  * host, the JDK verifies only the chain, and the certificate must list exactly that name.
  */
-final class UnderscoreTrustManager extends X509ExtendedTrustManager {
+final class ServerTrustManager extends X509ExtendedTrustManager {
   /**
    * Matches a host name with an underscore. The name may be followed by a port, because gRPC cannot
    * parse such a name and therefore does not remove the port.
@@ -37,7 +37,7 @@ final class UnderscoreTrustManager extends X509ExtendedTrustManager {
 
   private final X509ExtendedTrustManager jdk;
 
-  private UnderscoreTrustManager(X509ExtendedTrustManager jdk) {
+  private ServerTrustManager(X509ExtendedTrustManager jdk) {
     this.jdk = jdk;
   }
 
@@ -51,7 +51,7 @@ final class UnderscoreTrustManager extends X509ExtendedTrustManager {
     factory.init(trusted.isEmpty() ? null : store(trusted));
     TrustManager manager = factory.getTrustManagers()[0];
     return manager instanceof X509ExtendedTrustManager extended
-        ? new UnderscoreTrustManager(extended)
+        ? new ServerTrustManager(extended)
         : manager;
   }
 
