@@ -26,16 +26,17 @@ public final class FileText {
       CharBuffer text = UTF_8.newDecoder().decode(content);
       // ASCII letters in UTF-16 are also valid UTF-8, with a zero next to each letter.
       if (text.chars().anyMatch(letter -> letter == 0)) {
-        throw notUtf8(file);
+        throw notUtf8(file, " (it has NUL characters)");
       }
       return text;
     } catch (CharacterCodingException e) {
-      throw notUtf8(file);
+      throw notUtf8(file, "");
     }
   }
 
-  private static IllegalArgumentException notUtf8(Path file) {
-    return new IllegalArgumentException(file + " is not UTF-8 text. Save the file as UTF-8");
+  private static IllegalArgumentException notUtf8(Path file, String detail) {
+    return new IllegalArgumentException(
+        file + " is not UTF-8 text" + detail + ". Save the file as UTF-8");
   }
 
   /**

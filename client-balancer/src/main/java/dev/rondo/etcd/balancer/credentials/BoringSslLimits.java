@@ -28,13 +28,14 @@ final class BoringSslLimits {
   }
 
   /**
-   * Returns whether BoringSSL cannot present this client certificate. It also needs to export the
-   * key, which a hardware token does not allow, and it insists on the key usage digitalSignature,
-   * which etcd does not check.
+   * Returns whether BoringSSL cannot present this client certificate. Besides the key types above,
+   * it cannot load an RSASSA-PSS key or a key in a hardware token. It also insists on the key usage
+   * digitalSignature, which etcd does not check.
    */
   static boolean needsJdkTls(Identity identity) {
     boolean[] usage = identity.certificate().getKeyUsage();
     return needsJdkTls(identity.certificate())
+        || identity.key().getAlgorithm().equals("RSASSA-PSS")
         || identity.key().getFormat() == null
         || (usage != null && !usage[DIGITAL_SIGNATURE]);
   }

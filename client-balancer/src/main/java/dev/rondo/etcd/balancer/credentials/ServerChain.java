@@ -1,13 +1,10 @@
 package dev.rondo.etcd.balancer.credentials;
 
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,15 +19,18 @@ import java.util.stream.Stream;
  * One instance checks one chain.
  */
 final class ServerChain {
-  private static final String NAME_CONSTRAINTS = "2.5.29.30";
-
   private final List<X509Certificate> trusted;
+  private final ServerNames names;
 
-  /** Each possible issuer is tried only once, so that a crafted chain cannot prolong the search. */
+  /**
+   * Each certificate from the server is tried once, so that a crafted chain cannot prolong the
+   * search.
+   */
   private final Set<X509Certificate> untried;
 
-  private ServerChain(X509Certificate[] chain, List<X509Certificate> trusted) {
+  private ServerChain(X509Certificate[] chain, List<X509Certificate> trusted, ServerNames names) {
     this.trusted = trusted;
+    this.names = names;
     this.untried = new LinkedHashSet<>(trusted);
     untried.addAll(List.of(chain));
   }
@@ -40,15 +40,14 @@ final class ServerChain {
    *
    * @param chain the certificates that the server has sent, which the JDK has already accepted
    */
-  static void check(X509Certificate[] chain, List<X509Certificate> trusted)
+  static void check(X509Certificate[] chain, List<X509Certificate> trusted, ServerNames names)
       throws CertificateException {
-    new ServerChain(chain, trusted).extend(List.of(), chain[0]);
+    new ServerChain(chain, trusted, names).extend(List.of(), chain[0]);
   }
 
   /** Checks {@code next} as the issuer of the last certificate in {@code below}, and continues. */
   private void extend(List<X509Certificate> below, X509Certificate next)
       throws CertificateException {
-    untried.remove(next);
     checkUse(next);
     if (!below.isEmpty()) {
       checkConstraints(next, below);
@@ -56,6 +55,7 @@ final class ServerChain {
     if (trusted.contains(next)) {
       return;
     }
+    untried.remove(next);
     require(!next.getSigAlgName().startsWith("SHA1"), next, "is signed with SHA-1");
     List<X509Certificate> path = Stream.concat(below.stream(), Stream.of(next)).toList();
     List<CertificateException> failures = new ArrayList<>();
@@ -105,29 +105,13 @@ final class ServerChain {
         "has an unknown critical extension");
   }
 
-  private static void checkConstraints(X509Certificate ca, List<X509Certificate> below)
+  private void checkConstraints(X509Certificate ca, List<X509Certificate> below)
       throws CertificateException {
     // Certificates of version 1 have no extensions.
     int maxCasBelow = ca.getVersion() == 1 ? Integer.MAX_VALUE : ca.getBasicConstraints();
     require(maxCasBelow >= 0, ca, "is not a CA");
     require(below.size() - 1 <= maxCasBelow, ca, "has a path length limit that the chain exceeds");
-    require(permitsNames(ca, below.get(0)), ca, "has name constraints that exclude the server");
-  }
-
-  private static boolean permitsNames(X509Certificate ca, X509Certificate server) {
-    byte[] extension = ca.getExtensionValue(NAME_CONSTRAINTS);
-    if (extension == null) {
-      return true;
-    }
-    // The JDK returns the extension inside an OCTET STRING, so skip that tag and its length.
-    int header = 2 + (extension[1] < 0 ? extension[1] & 0x7f : 0);
-    var selector = new X509CertSelector();
-    try {
-      selector.setNameConstraints(Arrays.copyOfRange(extension, header, extension.length));
-    } catch (IOException e) {
-      return false;
-    }
-    return selector.match(server);
+    require(names.arePermittedBy(ca), ca, "has name constraints that exclude the server");
   }
 
   private static void require(boolean holds, X509Certificate certificate, String otherwise)

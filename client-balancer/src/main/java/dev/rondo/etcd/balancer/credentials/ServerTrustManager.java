@@ -8,11 +8,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -32,8 +30,6 @@ final class ServerTrustManager extends X509ExtendedTrustManager {
    */
   private static final Pattern WITH_UNDERSCORE =
       Pattern.compile("([\\w.-]*_[\\w.-]*?)\\.?(:\\d+)?");
-
-  private static final int DNS_NAME = 2; // the type of a subject alternative name
 
   private final X509ExtendedTrustManager jdk;
 
@@ -69,49 +65,26 @@ final class ServerTrustManager extends X509ExtendedTrustManager {
    * Checks a host that the JDK has accepted. The JDK also accepts a common name in place of subject
    * alternative names, and a wildcard for part of a label.
    */
-  private static void checkHost(String host, X509Certificate certificate)
-      throws CertificateException {
+  private static void checkHost(String host, ServerNames names) throws CertificateException {
     if (!NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host)) {
       String name = IDN.toASCII(host).replaceFirst("\\.$", "");
-      requireName(certificate, name, name.replaceFirst("[^.]*", "*"));
+      names.require(name, name.replaceFirst("[^.]*", "*"));
     }
-  }
-
-  private static void requireName(X509Certificate certificate, String... accepted)
-      throws CertificateException {
-    List<String> names = dnsNames(certificate);
-    if (names.stream().noneMatch(name -> Stream.of(accepted).anyMatch(name::equalsIgnoreCase))) {
-      throw new CertificateException(
-          "No subject alternative DNS name is exactly "
-              + String.join(" or ", accepted)
-              + "; the certificate has "
-              + (names.isEmpty() ? "none, and its common name (CN) does not count" : names));
-    }
-  }
-
-  private static List<String> dnsNames(X509Certificate certificate) throws CertificateException {
-    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-    if (names == null) {
-      return List.of();
-    }
-    return names.stream()
-        .filter(name -> name.get(0).equals(DNS_NAME))
-        .map(name -> (String) name.get(1))
-        .toList();
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
+    var names = new ServerNames(chain[0]);
     Matcher underscored = WITH_UNDERSCORE.matcher(engine.getPeerHost());
     if (underscored.matches()) {
       jdk.checkServerTrusted(chain, authType);
-      requireName(chain[0], underscored.group(1));
+      names.require(underscored.group(1));
     } else {
       jdk.checkServerTrusted(chain, authType, engine);
-      checkHost(engine.getPeerHost(), chain[0]);
+      checkHost(engine.getPeerHost(), names);
     }
-    ServerChain.check(chain, List.of(jdk.getAcceptedIssuers()));
+    ServerChain.check(chain, List.of(jdk.getAcceptedIssuers()), names);
   }
 
   @Override

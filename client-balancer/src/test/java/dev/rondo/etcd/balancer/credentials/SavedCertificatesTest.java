@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.OpenSsl;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.files.IdentityFiles;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
@@ -174,13 +175,30 @@ class SavedCertificatesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"utf-16le.pem", "utf-16be.pem", "unmarked.pem", "latin-1.pem"})
-  void rejectsAFileThatIsNotUtf8(String name) {
-    String message = file(name) + " is not UTF-8 text. Save the file as UTF-8";
+  @CsvSource({
+    "utf-16le.pem, ''",
+    "utf-16be.pem, ''",
+    "latin-1.pem, ''",
+    "unmarked.pem, ' (it has NUL characters)'"
+  })
+  void rejectsAFileThatIsNotUtf8(String name, String detail) {
+    String message = file(name) + " is not UTF-8 text" + detail + ". Save the file as UTF-8";
 
     assertThatThrownBy(() -> Tls.builder().trust(file(name))).hasMessage(message);
     assertThatThrownBy(() -> Tls.builder().identity(file("own.pem"), file(name)))
         .hasMessage(message);
+  }
+
+  @Test
+  void anRsaPssKeyGetsTheTlsOfTheJdk() throws IOException {
+    openSsl("pss.pem", "req -x509 -subj /CN=own -newkey rsa-pss -nodes -keyout pss.key");
+    Path chain = file("pss.pem");
+    Path key = file("pss.key");
+
+    var identity =
+        IdentityFiles.read(chain, Files.readAllBytes(chain), key, Files.readAllBytes(key), null);
+
+    assertThat(BoringSslLimits.needsJdkTls(identity)).isTrue();
   }
 
   @Test

@@ -92,7 +92,9 @@ class RotatingCredentialsTest {
         file, "cannot be read: NoSuchFileException. Check the path and the file's permissions");
     assertRefused(Files.writeString(file, "\r\n"), "is empty");
     assertRefused(Files.write(file, new byte[] {-1}), notUtf8);
-    assertRefused(Files.write(file, new byte[] {'a', 0, 'b', 0}), notUtf8);
+    assertRefused(
+        Files.write(file, new byte[] {'a', 0, 'b', 0}),
+        "is not UTF-8 text (it has NUL characters). Save the file as UTF-8");
     assertRefused(Files.write(file, new byte[] {-1, -2, 'a'}), notUtf8);
     assertRefused(Files.writeString(file, "\uFEFF"), "is empty");
     assertRefused(Files.write(file, new byte[65_537]), "is larger than 64 KiB");

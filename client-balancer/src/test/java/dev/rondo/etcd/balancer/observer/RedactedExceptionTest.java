@@ -2,10 +2,12 @@ package dev.rondo.etcd.balancer.observer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,19 @@ class RedactedExceptionTest {
 
     assertThat(output).contains("IllegalStateException", "set the logger rondo.unredacted");
     assertThat(output.contains("hunter2")).as(output).isEqualTo(isPrinted);
+  }
+
+  @Test
+  void copiesOnlyTheFirstOfThousandsOfNestedExceptions() {
+    Throwable thrown = new IllegalStateException();
+    for (int i = 0; i < 20_000; i++) {
+      thrown = new IllegalArgumentException("bad item", thrown);
+      thrown.addSuppressed(new IllegalStateException());
+    }
+
+    String trace = Throwables.getStackTraceAsString(RedactedException.forLog(thrown));
+
+    assertThat(trace.lines().filter(line -> line.contains("RedactedException: "))).hasSize(20);
   }
 
   static final class Program {

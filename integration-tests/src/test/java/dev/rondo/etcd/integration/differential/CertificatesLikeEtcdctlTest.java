@@ -218,6 +218,7 @@ class CertificatesLikeEtcdctlTest {
 
   static Stream<SetUp> trustFiles() throws Exception {
     X509Bundle other = ca("other").buildSelfSigned();
+    X509Bundle limited = caFor("example.com").buildSelfSigned();
     X509Bundle oldRoot = expired(ca("root")).keyPair(root.getKeyPair()).buildSelfSigned();
     return Stream.of(
         new SetUp("one CA"),
@@ -241,6 +242,9 @@ class CertificatesLikeEtcdctlTest {
             .bothFail("CN=new is valid only from"),
         new SetUp("an intermediate CA alone").under(ca("issuer").buildIssuedBy(root)),
         new SetUp("a CA for the server's domain").under(caFor("localhost").buildSelfSigned()),
+        new SetUp("a CA for one domain, and a server with only an address")
+            .trusting(pem(limited))
+            .server(subject("member").addSanIpAddress("127.0.0.1").buildIssuedBy(limited)),
         new SetUp("a CA for another domain")
             .under(caFor("example.com").buildIssuedBy(root))
             .bothFail("has name constraints that exclude the server"),
@@ -311,7 +315,14 @@ class CertificatesLikeEtcdctlTest {
     X509Bundle oldIssuer = expired(ca("issuer")).keyPair(issuer.getKeyPair()).buildIssuedBy(root);
     X509Bundle own = member().buildIssuedBy(issuer);
     X509Bundle flat = ca("flat").setPathLengthConstraint(OptionalInt.of(0)).buildSelfSigned();
+    X509Bundle shallow = ca("shallow").setPathLengthConstraint(OptionalInt.of(1)).buildSelfSigned();
+    X509Bundle detour = ca("detour").buildIssuedBy(shallow);
+    CertificateBuilder sameIssuer = ca("issuer").keyPair(issuer.getKeyPair());
     return Stream.of(
+        new SetUp("a path that is too long before one that is not")
+            .trusting(pem(shallow))
+            .server(
+                own, sameIssuer.buildIssuedBy(detour), detour, sameIssuer.buildIssuedBy(shallow)),
         new SetUp("a whole chain").server(own, issuer, root),
         new SetUp("a chain out of order").server(own, root, issuer),
         new SetUp("a missing issuer").server(own).bothFail(UNKNOWN_CA),

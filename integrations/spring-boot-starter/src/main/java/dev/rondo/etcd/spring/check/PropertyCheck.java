@@ -3,10 +3,12 @@ package dev.rondo.etcd.spring.check;
 import static java.util.stream.Collectors.joining;
 
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.connection.WhenEnabled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.support.ResourcePropertySource;
 import org.springframework.util.unit.DataSize;
 
@@ -59,16 +61,21 @@ final class PropertyCheck implements ApplicationListener<SpringApplicationEvent>
   @Override
   public void onApplicationEvent(SpringApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
-      check(prepared.getEnvironment());
+      check(prepared.getEnvironment(), EtcdProperties::isNeededToImport);
     } else if (event instanceof ApplicationPreparedEvent prepared) {
       ConfigurableApplicationContext context = prepared.getApplicationContext();
       context.addBeanFactoryPostProcessor(
-          beans -> check(context.getEnvironment()).forEach(LOG::warn));
+          beans -> check(context.getEnvironment(), name -> true).forEach(LOG::warn));
     }
   }
 
-  /** Returns the warnings, or throws an {@link EtcdConfigurationException}. */
-  private static List<String> check(Environment environment) {
+  /**
+   * Returns the warnings, or throws an {@link EtcdConfigurationException}.
+   *
+   * @param isFinal returns whether a property has its value, which etcd cannot override any more
+   */
+  private static List<String> check(
+      Environment environment, Predicate<ConfigurationPropertyName> isFinal) {
     List<String> warnings = new ArrayList<>();
     if (!isOn(environment, KnownProperty.PREFIX)) {
       return warnings;
@@ -79,18 +86,20 @@ final class PropertyCheck implements ApplicationListener<SpringApplicationEvent>
               .filter(known -> known.isNearlySetBy(unknown.getName()))
               .map(known -> known.name().toString())
               .collect(joining(" or "));
-      String name = unknown.getName() + " from " + unknown.getOrigin();
+      String name = describe(unknown);
       String advice =
           meant.isEmpty()
               ? "Correct the name, or move a property of your own to another prefix"
               : "Did you mean " + meant + "?";
-      if (!meant.isEmpty() && isInFile(unknown)) {
+      if (!meant.isEmpty() && isInLocalFile(unknown) && hasValue(unknown, environment)) {
         throw new EtcdConfigurationException(
             name + " is not a property of the etcd starter. " + advice);
       }
       warnings.add(name + " is not a property of the etcd starter, which ignores it. " + advice);
     }
-    KnownProperty.ALL.forEach(known -> checkUnit(known, environment));
+    KnownProperty.ALL.stream()
+        .filter(known -> isFinal.test(known.name()))
+        .forEach(known -> checkUnit(known, environment));
     return warnings;
   }
 
@@ -114,12 +123,31 @@ final class PropertyCheck implements ApplicationListener<SpringApplicationEvent>
     return unknown;
   }
 
-  /** A document that was imported from a variable is parsed like a file, but from a byte array. */
-  private static boolean isInFile(ConfigurationProperty property) {
+  /** If a colon was typed in place of {@code =}, the name includes the start of the value. */
+  private static String describe(ConfigurationProperty property) {
+    if (property.getOrigin() instanceof PropertySourceOrigin origin
+        && origin.getPropertyName().contains(":")) {
+      return origin.getPropertyName().replaceFirst("(?s):.*", ":...")
+          + " from "
+          + origin.getPropertySource().getName();
+    }
+    return property.getName() + " from " + property.getOrigin();
+  }
+
+  private static boolean hasValue(ConfigurationProperty property, Environment environment) {
+    return !environment.resolvePlaceholders(property.getValue().toString()).isEmpty();
+  }
+
+  /**
+   * A document that was imported from a URL or a variable is parsed like a file, but is not local.
+   */
+  private static boolean isInLocalFile(ConfigurationProperty property) {
     return property.getOrigin() instanceof PropertySourceOrigin origin
         && (origin.getPropertySource() instanceof ResourcePropertySource
             || (origin.getOrigin() instanceof TextResourceOrigin text
-                && !(text.getResource() instanceof ByteArrayResource)));
+                && text.getResource() != null
+                && (text.getResource().isFile()
+                    || text.getResource() instanceof ClassPathResource)));
   }
 
   private static void checkUnit(KnownProperty known, Environment environment) {

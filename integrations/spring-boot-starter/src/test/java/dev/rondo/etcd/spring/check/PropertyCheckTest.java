@@ -1,7 +1,9 @@
 package dev.rondo.etcd.spring.check;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.rondo.etcd.spring.SharedStore;
 import dev.rondo.etcd.spring.Shop;
 import dev.rondo.etcd.testing.CertificateFiles;
@@ -9,6 +11,7 @@ import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -143,6 +146,53 @@ class PropertyCheckTest {
         .contains("rondo.etcd.locks.ttl?", "rondo.etcd.health.timeout?")
         .contains("RONDO_ETCD_EXACTLY_ONCE", "rondo.etcd.calls.exactly-once?")
         .doesNotContain("hunter2");
+  }
+
+  @Test
+  void onlyWarnsAboutANearMissInADocumentFromAUrl(CapturedOutput log) throws IOException {
+    byte[] document = "rondo.etcd.exactly-once=true".getBytes(UTF_8);
+    var web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, document.length);
+          if (exchange.getRequestMethod().equals("GET")) {
+            exchange.getResponseBody().write(document);
+          }
+          exchange.close();
+        });
+    web.start();
+    try {
+      String url = "http://127.0.0.1:" + web.getAddress().getPort() + "/shop.properties";
+      Shop.start(Shop.on(store.endpoints(), "spring.config.import=" + url)).close();
+    } finally {
+      web.stop(0);
+    }
+
+    assertThat(log).contains("Did you mean rondo.etcd.calls.exactly-once?");
+  }
+
+  @Test
+  void acceptsWhatHasNoEffectInTheEnd() throws IOException {
+    store.put("shop/rondo.etcd.locks.ttl", "30s");
+
+    try (Shop shop =
+        Shop.start(
+            withFile(
+                "shop.properties",
+                "rondo.etcd.locks.ttl=30",
+                "rondo.etcd.endpoint=${UNSET:}",
+                Shop.IMPORT))) {
+      assertThat(shop.context().getEnvironment().getProperty("rondo.etcd.locks.ttl"))
+          .isEqualTo("30s");
+    }
+  }
+
+  @Test
+  void doesNotLogAPasswordThatATypoHasMadePartOfTheName(CapturedOutput log) {
+    store.shop().run("--rondo.etcd.password:hunter2==").close();
+
+    assertThat(log).contains("rondo.etcd.password:... from ").doesNotContain("hunter2");
   }
 
   @Test

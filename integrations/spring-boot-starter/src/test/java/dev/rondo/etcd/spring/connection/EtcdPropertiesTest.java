@@ -62,6 +62,7 @@ class EtcdPropertiesTest {
       Set.of(
           "keep-alive",
           "drop-in",
+          "tls-setting-names",
           "calls.drop-in",
           "calls.exactly-once-as-in",
           "calls.parent",
