@@ -34,11 +34,9 @@ final class ClientCertificateDiagnosis {
         .findFirst()
         .map(
             restricted ->
-                (restricted.equals(own)
-                        ? "lacks"
-                        : "is from the CA "
-                            + restricted.getSubjectX500Principal()
-                            + ", which lacks")
-                    + " the extended key usage clientAuth");
+                restricted.equals(own)
+                    ? ""
+                    : "is from the CA " + restricted.getSubjectX500Principal() + ", which ")
+        .map(issuer -> issuer + "lacks the extended key usage clientAuth");
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.observer;
 import dev.rondo.etcd.api.DecodingException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class RedactedException extends Exception {
    * is enabled, this method also logs {@code thrown} there in full.
    */
   public static RedactedException forLog(Throwable thrown) {
+    Objects.requireNonNull(thrown, "thrown");
     // SLF4J does not tell whether a level is inherited. But if it is, the parent has it too.
     if (UNREDACTED.isTraceEnabled() && !PARENT.isTraceEnabled()) {
       UNREDACTED.trace("the whole exception of the next warning on this thread", thrown);

@@ -102,7 +102,7 @@ class TlsSettingsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             client.certificate()
-                + " must hold a private key in PEM form, but has none"
+                + " must hold a private key in PEM form, but has none (-----BEGIN must start a line)"
                 + ". Pass the key file as the second argument of identity(...)");
   }
 

@@ -34,6 +34,7 @@ public final class Certificates implements AutoCloseable {
   private final TemporaryFolder folder = TemporaryFolder.create("certificates");
   private final X509Bundle authority;
   private final Path ca;
+  private final KeyAlgorithm caKey;
   private final KeyAlgorithm issuedKeys;
   private final MemberNames memberNames;
   private final Map<String, CertificateFiles> made = new HashMap<>(); // guarded by this
@@ -41,6 +42,7 @@ public final class Certificates implements AutoCloseable {
   private Certificates(MemberNames memberNames, KeyAlgorithm caKey, KeyAlgorithm issuedKeys) {
     this.authority = authority("Test CA", caKey);
     this.ca = write("ca.pem", authority.getCertificatePEM());
+    this.caKey = caKey;
     this.issuedKeys = issuedKeys;
     this.memberNames = memberNames;
   }
@@ -214,7 +216,7 @@ public final class Certificates implements AutoCloseable {
 
   private X509Bundle sign(CertificateBuilder builder) {
     try {
-      return builder.buildIssuedBy(authority);
+      return builder.buildIssuedBy(authority, caKey.signature());
     } catch (Exception e) { // as declared
       throw new IllegalStateException("cannot make a certificate", e);
     }

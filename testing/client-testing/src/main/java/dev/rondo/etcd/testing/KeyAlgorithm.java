@@ -7,18 +7,27 @@ import java.security.KeyPairGenerator;
 /** The kind of key in one of the {@link Certificates}. */
 public enum KeyAlgorithm {
   /** ECDSA on the curve P-256. */
-  P_256("EC", 256),
+  P_256("EC", 256, "SHA256withECDSA"),
   /** ECDSA on the curve P-521, as with {@code etcd --auto-tls}. */
-  P_521("EC", 521),
+  P_521("EC", 521, "SHA384withECDSA"),
   /** EdDSA on Curve25519. */
-  ED25519("Ed25519", 255);
+  ED25519("Ed25519", 255, "Ed25519");
 
   private final String jdkName;
   private final int bits;
+  private final String signature;
 
-  KeyAlgorithm(String jdkName, int bits) {
+  KeyAlgorithm(String jdkName, int bits, String signature) {
     this.jdkName = jdkName;
     this.bits = bits;
+    this.signature = signature;
+  }
+
+  /**
+   * Returns how a CA with this key signs. For P-521, Netty would choose SHA-512, which it lacks.
+   */
+  String signature() {
+    return signature;
   }
 
   /** Returns a builder with a new key. */
