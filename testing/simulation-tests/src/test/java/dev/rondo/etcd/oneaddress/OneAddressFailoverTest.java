@@ -99,10 +99,12 @@ class OneAddressFailoverTest {
 
   /**
    * Each request that the balancer gives to the faulty member costs the wait for the next copy. The
-   * first six copies take 1.5 s, with the probes that show the fault. Later ones are 800 ms apart.
+   * first six copies take 1.5 s, with the probes that show the fault. After those, the client backs
+   * off: the time until a copy doubles with every second copy.
    */
   private static Duration timeForCopies(long copies) {
-    return copies == 0 ? MARGIN : ofMillis(1_500 + 800 * Math.max(0, copies - 6));
+    long doublings = Math.max(0, (copies - 5) / 2);
+    return copies == 0 ? MARGIN : ofMillis((200 * Math.max(6, copies)) << doublings).plus(MARGIN);
   }
 
   @Test
