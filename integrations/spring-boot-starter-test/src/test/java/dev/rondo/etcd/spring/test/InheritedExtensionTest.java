@@ -138,8 +138,11 @@ class InheritedExtensionTest {
     }
   }
 
+  /** Spring Boot 4.2 shares a context only between classes with equally many levels above them. */
+  abstract static class OneLevelDeeper extends SpringBase {}
+
   @ActiveProfiles("nested")
-  static class LikeNested extends SpringBase {}
+  static class LikeNested extends OneLevelDeeper {}
 
   static class Plain extends Base {}
 
