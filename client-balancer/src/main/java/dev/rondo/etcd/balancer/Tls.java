@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * tries again without trailing line breaks and without a leading byte order mark.
  *
  * <p>Each endpoint's certificate is verified against the host in the endpoint's URL, unless {@link
- * Builder#serverName} sets one name for all endpoints. {@link DnsSrv} has stricter rules for SRV
+ * Builder#serverName} sets one name for all endpoints. {@link DnsSrv} has a stricter rule for SRV
  * targets outside its domain. A host name that contains an underscore must appear literally in the
  * certificate, because wildcards do not match it. Such host names do not work with {@link
  * Builder#sslContext} or {@link Builder#nettyContext}.

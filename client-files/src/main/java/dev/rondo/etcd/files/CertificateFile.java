@@ -48,7 +48,8 @@ public final class CertificateFile {
     List<PemBlock> blocks = PemBlock.all(file, content);
     List<X509Certificate> certificates = new ArrayList<>();
     for (PemBlock block : blocks) {
-      if (block.label().equals("TRUSTED CERTIFICATE")) { // may also mark a CA as distrusted
+      if (block.label().equals("TRUSTED CERTIFICATE")) {
+        // Despite its label, such a block may mark a CA as distrusted, which the JDK would ignore.
         throw refused(file, "has BEGIN TRUSTED CERTIFICATE (openssl x509 converts it)", null);
       }
       if (LABELS.contains(block.label())) {

@@ -26,7 +26,8 @@ final class KeyPairs {
       return false; // also covers RSASSA-PSS, which is not in SIGNATURES
     }
     String algorithm = SIGNATURES.get(key.getAlgorithm());
-    if (algorithm == null || key.getFormat() == null) { // or the key is in a hardware token
+    boolean isInHardwareToken = key.getFormat() == null;
+    if (algorithm == null || isInHardwareToken) {
       return true; // cannot be checked here; a mismatch will fail the handshake
     }
     byte[] probe = "rondo".getBytes(US_ASCII);

@@ -35,7 +35,8 @@ public enum FailureKind {
   OUTSIDE_DOMAIN(
       true,
       "Check the SRV records. To allow targets outside the domain, set"
-          + " {serverName} to a name that all members' certificates include, or use"
+          + " {serverName} to a name that is in every member's certificate and in no other,"
+          + " or use"
           + " endpoints(...) with followMembers(...) instead of discover(...)"),
   UNTRUSTED(true, "Pass the cluster's CA certificate to {trust}"),
   WRONG_KEY_USAGE(

@@ -18,7 +18,7 @@ final class ClientCertificateDiagnosis {
         + fault(identity, now).orElse("was issued by " + own.getIssuerX500Principal());
   }
 
-  /** Returns the reason for which any server that checks the certificate will reject it. */
+  /** Returns a fault in the dates or the extended key usage, if there is one. */
   private static Optional<String> fault(Identity identity, Instant now) {
     X509Certificate own = identity.certificate();
     Instant from = own.getNotBefore().toInstant();

@@ -61,7 +61,8 @@ public final class BundleTls {
     }
     try {
       connection.replaceTls(current());
-    } catch (EtcdConfigurationException e) { // or Spring would skip the bundle's other users
+    } catch (EtcdConfigurationException e) {
+      // An exception would keep Spring from calling the bundle's other update handlers.
       log.warn(
           "cannot use the reloaded SSL bundle; keeping the current certificates: {}",
           e.getMessage());
