@@ -11,6 +11,7 @@ import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +152,7 @@ class PropertyCheckTest {
   @Test
   void onlyWarnsAboutANearMissInADocumentFromAUrl(CapturedOutput log) throws IOException {
     byte[] document = "rondo.etcd.exactly-once=true".getBytes(UTF_8);
-    var web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    var web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     web.createContext(
         "/",
         exchange -> {
