@@ -10,4 +10,6 @@ module dev.rondo.etcd.coordination {
 
   exports dev.rondo.etcd.coordination;
   exports dev.rondo.etcd.coordination.registry;
+  exports dev.rondo.etcd.coordination.recheck to
+      dev.rondo.etcd.jetcd;
 }

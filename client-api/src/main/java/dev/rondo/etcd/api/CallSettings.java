@@ -49,6 +49,7 @@ public final class CallSettings {
   private final boolean background;
   private final boolean dropIn;
   private final boolean queueUpdate;
+  private final boolean unmergedWatches;
   private final @Nullable Object parent;
   private final @Nullable Executor executor;
 
@@ -62,6 +63,7 @@ public final class CallSettings {
     this.background = builder.background;
     this.dropIn = builder.dropIn;
     this.queueUpdate = builder.queueUpdate;
+    this.unmergedWatches = builder.unmergedWatches;
     this.parent = builder.parent;
     this.executor = builder.executor;
   }
@@ -89,6 +91,7 @@ public final class CallSettings {
     builder.background = background;
     builder.dropIn = dropIn;
     builder.queueUpdate = queueUpdate;
+    builder.unmergedWatches = unmergedWatches;
     builder.parent = parent;
     builder.executor = executor;
     changes.accept(builder);
@@ -135,6 +138,20 @@ public final class CallSettings {
   @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public boolean isQueueUpdate() {
     return queueUpdate;
+  }
+
+  /**
+   * Returns whether watches are created so that {@code etcd grpc-proxy} cannot merge them with
+   * other watches. The proxy also merges a watch with one that has ended, and the watch then gets
+   * no events. Only for Rondo's own keys and prefixes: the watch of a single key needs the
+   * permission to read a range, and the watch of a prefix leaves out some keys that are not text.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public boolean hasUnmergedWatches() {
+    return unmergedWatches;
   }
 
   /**
@@ -243,6 +260,7 @@ public final class CallSettings {
     private boolean background;
     private boolean dropIn;
     private boolean queueUpdate;
+    private boolean unmergedWatches;
     private @Nullable Object parent;
     private @Nullable Executor executor;
 
@@ -321,6 +339,18 @@ public final class CallSettings {
     @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
     public Builder queueUpdate(boolean queueUpdate) {
       this.queueUpdate = queueUpdate;
+      return this;
+    }
+
+    /**
+     * See {@link CallSettings#hasUnmergedWatches}.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public Builder unmergedWatches() {
+      this.unmergedWatches = true;
       return this;
     }
 

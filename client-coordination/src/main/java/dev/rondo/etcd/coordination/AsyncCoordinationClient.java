@@ -73,7 +73,7 @@ public final class AsyncCoordinationClient {
   public CompletableFuture<Group> group(String name, Duration ttl) {
     Recipes.checkTtl(ttl);
     return open(
-        recipes.kv().async().cache(Group.keys(name)),
+        recipes.kvForWatches().async().cache(Group.keys(name)),
         members -> new Group(members, leases, ttl),
         KeyCache::close);
   }

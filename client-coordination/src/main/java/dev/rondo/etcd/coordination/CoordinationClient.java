@@ -70,6 +70,7 @@ public final class CoordinationClient {
                             .executor(tasks)
                             .background(true)
                             .idempotent(false)
+                            .unmergedWatches()
                             .batching(false)),
             tasks,
             connection.executor(),
@@ -276,7 +277,7 @@ public final class CoordinationClient {
    */
   public Group group(String name, Duration ttl) {
     Recipes.checkTtl(ttl);
-    return new Group(recipes.kv().cache(Group.keys(name)), leases, ttl);
+    return new Group(recipes.kvForWatches().cache(Group.keys(name)), leases, ttl);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.coordination.recheck.LatePutSearch;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -16,26 +17,30 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseTimeToLive;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds and deletes leftover lock keys of one session: keys that were released, but have come back,
- * for example through a restore from a backup. The session's lease keeps such a key alive, so all
- * other contenders would wait for it forever. The client cannot always detect a restore, so this
- * class scans the lease's keys once per TTL. Confined to the task loop ({@link Recipes#tasks}).
+ * for example through a restore from a backup or a put that was applied late. The session's lease
+ * keeps such a key alive, so all other contenders would wait for it forever. The client cannot
+ * always detect a restore, so this class scans the lease's keys once per TTL. Confined to the task
+ * loop ({@link Recipes#tasks}).
  *
  * <p>A key without a contender in this process can also belong to a copy of this process, which was
  * started from the same memory image and shares the lease. Such a key must not be deleted. The scan
  * tells the two cases apart as follows:
  *
  * <ol>
- *   <li>The number in each key that was released since the scan before last is remembered. A key
- *       with such a number is a leftover.
+ *   <li>The number in each key that was released since the scan before last is remembered, and so
+ *       is the number in each key whose put got no response. A key with such a number is a
+ *       leftover.
  *   <li>Of all earlier releases, only the latest revision is remembered. A key that was created at
  *       or before that revision is also a leftover: if a copy had created it, an earlier scan would
  *       have found it.
@@ -43,6 +48,11 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class LeftoverKeys {
+  /**
+   * Limits the memory for unanswered puts. If a forgotten put is applied, it looks like a copy's.
+   */
+  private static final int MAX_UNANSWERED = 10_000;
+
   /** The keys that were released between two consecutive scans. */
   private static final class Releases {
     final Set<Long> numbers = new HashSet<>();
@@ -54,7 +64,10 @@ final class LeftoverKeys {
   private final KeptLease lease;
   private final TaskLoop tasks;
   private final Function<Bytes, OptionalLong> unusedNumber;
+  private final Consumer<List<Bytes>> onScan;
   private final Runnable onCopy;
+  private final LatePutSearch latePuts;
+  private final Set<Long> unanswered = new LinkedHashSet<>(); // oldest first
   private Releases recent = new Releases();
   private Releases earlier = new Releases();
   private Revision forgotten = Revision.NONE; // the latest release before those two sets
@@ -66,6 +79,7 @@ final class LeftoverKeys {
    *
    * @param unusedNumber returns the number in a key if the key is one of the session's lock keys
    *     and has no contender in this process; otherwise returns empty
+   * @param onScan receives the keys that each scan finds
    * @param onCopy called when such a key turns out to belong to a copy of this process
    */
   LeftoverKeys(
@@ -73,6 +87,7 @@ final class LeftoverKeys {
       KeptLease lease,
       TaskLoop tasks,
       Function<Bytes, OptionalLong> unusedNumber,
+      Consumer<List<Bytes>> onScan,
       Runnable onCopy) {
     this.kv =
         KvClient.over(connection)
@@ -85,7 +100,9 @@ final class LeftoverKeys {
     this.lease = lease;
     this.tasks = tasks;
     this.unusedNumber = unusedNumber;
+    this.onScan = onScan;
     this.onCopy = onCopy;
+    this.latePuts = new LatePutSearch(tasks.scheduler(), tasks, this::deleteLatePuts);
   }
 
   /** Starts the periodic scan, unless it has already been started. */
@@ -104,6 +121,34 @@ final class LeftoverKeys {
     recent.newest = Collections.max(List.of(recent.newest, deleted));
   }
 
+  /** Records that a put of the released key with this number may still be applied. */
+  void expectLatePut(long number) {
+    unanswered.add(number);
+    if (unanswered.size() > MAX_UNANSWERED) {
+      unanswered.remove(unanswered.iterator().next());
+    }
+    latePuts.start();
+  }
+
+  boolean expectsLatePuts() {
+    return !unanswered.isEmpty();
+  }
+
+  /** Runs between the scans, so that a late put does not block its queue for a whole TTL. */
+  private CompletableFuture<?> deleteLatePuts() {
+    return list().thenCompose(keys -> checkAll(keys.stream().filter(this::isLatePut).toList()));
+  }
+
+  private boolean isLatePut(Bytes key) {
+    return unusedNumber.apply(key).stream().anyMatch(unanswered::contains);
+  }
+
+  private CompletableFuture<List<Bytes>> list() {
+    return leases
+        .timeToLiveWithKeys(lease.id())
+        .thenApply(found -> found.map(LeaseTimeToLive::keys).orElse(List.of()));
+  }
+
   /**
    * Scans the lease's keys. A failed call is not retried here, because the next scan repeats it.
    */
@@ -113,9 +158,12 @@ final class LeftoverKeys {
     }
     isScanning = true;
     var unused =
-        leases
-            .timeToLiveWithKeys(lease.id())
-            .thenCompose(found -> checkAll(found.map(LeaseTimeToLive::keys).orElse(List.of())))
+        list()
+            .thenCompose(
+                keys -> {
+                  onScan.accept(keys);
+                  return checkAll(keys);
+                })
             .whenComplete((none, failure) -> scanFinished(failure));
   }
 
@@ -130,7 +178,8 @@ final class LeftoverKeys {
       return done();
     }
     if (recent.numbers.contains(number.getAsLong())
-        || earlier.numbers.contains(number.getAsLong())) {
+        || earlier.numbers.contains(number.getAsLong())
+        || unanswered.contains(number.getAsLong())) {
       return kv.delete(key);
     }
     return kv.get(key)
@@ -168,5 +217,6 @@ final class LeftoverKeys {
 
   void stop() {
     Timer.stop(timer);
+    latePuts.stop();
   }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One contender's key in the queue of a lock or an election. This class detects the loss of the key
- * while the lock is held. After the contender has left, it keeps cleaning up until the key is
- * certainly gone. Its state changes only in the task loop ({@link Recipes#tasks}).
+ * while the lock is held. After the contender has left, it deletes the key. Its state changes only
+ * in the task loop ({@link Recipes#tasks}).
  */
 final class QueueKey {
   /**
@@ -96,6 +96,10 @@ final class QueueKey {
     this.mayAppearLater = true;
   }
 
+  boolean hasUnansweredPut() {
+    return mayAppearLater;
+  }
+
   /**
    * Returns a future that completes when the key is lost. It does not complete when the holder
    * releases the lock.
@@ -138,7 +142,7 @@ final class QueueKey {
    *
    * <p>A put of the key that got no response may still be applied after the deletion, for example
    * when a frozen member resumes. All other contenders would wait for that key. So after such a
-   * put, the client watches for the key until the session ends, and deletes it again if it appears.
+   * put, the session keeps looking for the key, and deletes it again if it appears.
    *
    * @param wait completed when the first deletion attempt has finished, or earlier during an outage
    */
@@ -189,8 +193,7 @@ final class QueueKey {
     return client
         .delete(key)
         .whenComplete(
-            (deleted, failure) ->
-                removed(client, deleted == null ? null : deleted.header(), failure));
+            (deleted, failure) -> removed(deleted == null ? null : deleted.header(), failure));
   }
 
   private CompletableFuture<?> handOver(AsyncKvClient client, Handover handover) {
@@ -204,32 +207,24 @@ final class QueueKey {
                       && known.code().category() != Code.Category.RETRY_LATER) {
                     return true; // for example, a full store may allow only plain deletions
                   }
-                  removed(client, result == null ? null : result.header(), failure);
+                  removed(result == null ? null : result.header(), failure);
                   return false;
                 });
     return isRejected.thenCompose(
         rejected -> rejected ? deleteAlone(client) : CompletableFuture.completedFuture(null));
   }
 
-  private void removed(
-      AsyncKvClient client, @Nullable ResponseHeader deleted, @Nullable Throwable failure) {
+  private void removed(@Nullable ResponseHeader deleted, @Nullable Throwable failure) {
     if (!session.isAlive()) {
       return; // the key is deleted with the lease
     }
     if (created.equals(Revision.NONE)
         && failure instanceof EtcdException known
         && known.code() == Code.PERMISSION_DENIED) {
-      session.remove(this, Revision.NONE); // no write permission, so the put was rejected too
+      mayAppearLater = false; // no write permission, so the put is rejected too
+      session.remove(this, Revision.NONE);
     } else if (deleted == null) {
       later(this::remove);
-    } else if (mayAppearLater) {
-      Revision next = deleted.revision().next();
-      watches.add(
-          client,
-          KeyRange.key(key),
-          options -> options.startRevision(next).noDeletes(),
-          WatchEvent.Put.class::isInstance,
-          cause -> remove());
     } else {
       session.remove(this, deleted.revision());
     }
@@ -282,6 +277,13 @@ final class QueueKey {
   private void stopWatching() {
     Timer.stop(watchTimer);
     watches.close();
+  }
+
+  /** Reads a holder's key that seems to be gone, although its watch has reported nothing. */
+  void checkIfHolding() {
+    if (watchTimer != null && !isRemoved) {
+      check();
+    }
   }
 
   private void check() {

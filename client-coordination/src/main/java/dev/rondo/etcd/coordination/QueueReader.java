@@ -13,7 +13,6 @@ import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.coordination.shared.ForeignKeys.Finding;
-import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
@@ -105,12 +104,16 @@ final class QueueReader {
     }
   }
 
+  /** Returns a reader of the whole queue for which no caller is waiting. */
+  static QueueReader inBackground(Recipes recipes, QueueRole role) {
+    return new QueueReader(recipes, role, role.keys(), recipes.backgroundWithLongTimeout()::get);
+  }
+
   /** Returns what a mirror of the queue of {@code role} needs. */
   static QueueSource source(Recipes recipes, QueueRole role) {
-    AsyncKvClient kv = recipes.backgroundWithLongTimeout();
     return new QueueSource(
-        kv,
-        () -> new QueueReader(recipes, role, role.keys(), kv::get).readAll(0),
+        recipes.backgroundWithLongTimeout(),
+        () -> inBackground(recipes, role).readAll(0),
         role::isContender);
   }
 
@@ -139,7 +142,7 @@ final class QueueReader {
 
   /** Sets the limit of the first read. */
   void limit(GetOptions first) {
-    int unknown = Math.min(UNCROWDED_LIMIT, Math.max(UNKNOWN_LIMIT, role.permits()));
+    long unknown = Math.min(UNCROWDED_LIMIT, Math.max(UNKNOWN_LIMIT, role.permits() + 1L));
     first.limit(isCrowded() ? 1 : isUncrowded() ? UNCROWDED_LIMIT : unknown);
   }
 
@@ -178,6 +181,12 @@ final class QueueReader {
               report(allKeys - found.size(), mayBeLarge);
               return addValues(role.queue(found), revision, values);
             });
+  }
+
+  /** Reads one key in the same way as the pages. The result is empty unless it is a contender's. */
+  CompletableFuture<List<KeyValue>> readAsPage(Bytes key, Revision revision) {
+    List<KeyValue> found = new ArrayList<>();
+    return readPages(KeyRange.key(key), revision, found, 0).thenApply(count -> found);
   }
 
   private static long valueBytes(List<KeyValue> keys) {

@@ -119,6 +119,11 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
     return isReader ? KeyRange.interval(name + "/-", name + "/g") : keys();
   }
 
+  /** Returns the range of the readers' keys. */
+  KeyRange readers() {
+    return KeyRange.prefix(name + "/" + READER);
+  }
+
   /**
    * Returns the contenders' keys among {@code found}, oldest first. Other keys under the prefix,
    * such as application data or the keys of a lock with a longer name, are ignored, because waiting
@@ -152,6 +157,12 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
         : contenders.limit(permitsOf(queue.get(0))).toList();
   }
 
+  /** Returns how many contenders in a {@link #queue} are waiting, rather than holding the lock. */
+  long waiters(List<KeyValue> queue) {
+    long readers = queue.stream().takeWhile(kv -> owner(kv.key()).startsWith(READER)).count();
+    return Math.max(0, queue.size() - Math.max(readers, permits));
+  }
+
   private LockHolder holder(KeyValue contender) {
     String end = contender.key().from(Bytes.utf8(name).size()).utf8();
     Matcher parts = KEY_END.matcher(end);
@@ -165,14 +176,17 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
 
   /**
    * Returns whether a key under {@code name/} is a contender's key: directly under that prefix, and
-   * named after the lease that it is attached to.
+   * named after the lease that it is attached to. Most clients write the lease ID in hexadecimal,
+   * but the {@code etcd3} package for Node.js writes it in decimal.
    */
   boolean isContender(KeyValue kv) {
     String owner = owner(kv.key());
     LeaseId lease = kv.lease();
     String id = hex(lease);
     return !lease.isNone()
-        && (owner.startsWith(id) || owner.startsWith(READER + id))
+        && (owner.startsWith(id)
+            || owner.startsWith(READER + id)
+            || owner.equals(Long.toString(lease.value())))
         && !owner.contains("/");
   }
 }

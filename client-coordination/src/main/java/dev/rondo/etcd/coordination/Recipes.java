@@ -69,9 +69,21 @@ record Recipes(
         .shared(ForeignKeys.class, ForeignKeys::new);
   }
 
+  /**
+   * Returns the client for a recipe's watches whose listeners run on the application's executor.
+   */
+  KvClient kvForWatches() {
+    return kv.with(call -> call.unmergedWatches());
+  }
+
   /** Returns the key range of a queue, including the namespace. */
   KeyRange fullRange(QueueRole role) {
     return KeyRange.prefix(prefix.append(role.keys().start()));
+  }
+
+  /** Runs {@code task} in the task loop after {@code pause}, or when the connection is closed. */
+  void later(Duration pause, Runnable task) {
+    scheduler().afterOrAtClose(pause, () -> tasks.execute(task));
   }
 
   /** Tells the connection's call observers that the current thread is starting a call. */

@@ -96,7 +96,8 @@ public final class Session implements AutoCloseable {
     this.tasks = tasks;
     this.firstNumber = (100_000 + tasks.scheduler().uniqueId() % 900_000) * NUMBERS_PER_SESSION;
     this.leftovers =
-        new LeftoverKeys(connection, lease, tasks, this::unusedNumber, this::leaveLeaseToCopy);
+        new LeftoverKeys(
+            connection, lease, tasks, this::unusedNumber, this::listed, this::leaveLeaseToCopy);
     this.releaseWait = OutageWait.onTimers(this::isOutage, tasks::after);
     lease.onNearExpiry(margin, this::leaseEnded);
     var unused = lease.whenLost().whenComplete((loss, closed) -> leaseEnded());
@@ -220,7 +221,7 @@ public final class Session implements AutoCloseable {
    * since other processes would wait for that key.
    */
   void endIdle() {
-    if (!isOver() && queueKeys.isEmpty()) {
+    if (!isOver() && queueKeys.isEmpty() && !leftovers.expectsLatePuts()) {
       lease.release();
     }
     end("it was idle");
@@ -311,6 +312,16 @@ public final class Session implements AutoCloseable {
   void remove(QueueKey key, Revision deleted) {
     queueKeys.remove(key.number());
     leftovers.released(key.number(), deleted);
+    if (key.hasUnansweredPut()) {
+      leftovers.expectLatePut(key.number());
+    }
+  }
+
+  /** Checks the holders that are missing among the lease's keys, in case a watch lost an event. */
+  private void listed(List<Bytes> attached) {
+    Map<Long, QueueKey> missing = new HashMap<>(queueKeys);
+    attached.forEach(key -> QueueRole.number(key, lease()).ifPresent(missing::remove));
+    missing.values().forEach(QueueKey::checkIfHolding);
   }
 
   /**

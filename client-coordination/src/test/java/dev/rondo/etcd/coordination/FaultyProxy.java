@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnResponse;
 import dev.rondo.etcd.wire.WatchResponse;
@@ -13,6 +14,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +31,14 @@ final class FaultyProxy implements ClientInterceptor {
   /** Never completes a transaction that has deleted a key. */
   boolean withholdsDeletionResponses;
 
-  /** Fails the count-only reads of keys that have this prefix, except watch heartbeats. */
-  @Nullable String failsCountsUnder;
+  /** Fails the reads of keys that have this prefix, except watch heartbeats. */
+  @Nullable String failsReadsUnder;
+
+  /** Changes the result of each read, also within a transaction. */
+  Consumer<RangeResponse.Builder> changesReads = read -> {};
 
   int droppedResponses;
-  int failedCounts;
+  int failedReads;
 
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
@@ -53,11 +58,10 @@ final class FaultyProxy implements ClientInterceptor {
     @Override
     public void sendMessage(Q message) {
       isFailing =
-          failsCountsUnder != null
+          failsReadsUnder != null
               && !isHeartbeat
               && message instanceof RangeRequest read
-              && read.getCountOnly()
-              && read.getKey().toStringUtf8().startsWith(failsCountsUnder);
+              && read.getKey().toStringUtf8().startsWith(failsReadsUnder);
       super.sendMessage(message);
     }
 
@@ -81,8 +85,25 @@ final class FaultyProxy implements ClientInterceptor {
         if (message instanceof WatchResponse events && events.getEventsCount() > 0) {
           onEvents(events);
         } else if (!isFailing) {
-          super.onMessage(message);
+          super.onMessage(changed(message));
         }
+      }
+
+      @SuppressWarnings("unchecked") // each result has the type of the message
+      private R changed(R message) {
+        if (message instanceof RangeResponse read) {
+          RangeResponse.Builder changed = read.toBuilder();
+          changesReads.accept(changed);
+          return (R) changed.build();
+        }
+        if (message instanceof TxnResponse txn) {
+          TxnResponse.Builder changed = txn.toBuilder();
+          changed.getResponsesBuilderList().stream()
+              .filter(ResponseOp.Builder::hasResponseRange)
+              .forEach(op -> changesReads.accept(op.getResponseRangeBuilder()));
+          return (R) changed.build();
+        }
+        return message;
       }
 
       @SuppressWarnings("unchecked") // R is WatchResponse, because the call has received one
@@ -102,7 +123,7 @@ final class FaultyProxy implements ClientInterceptor {
       @Override
       public void onClose(Status status, Metadata trailers) {
         if (isFailing) {
-          failedCounts++;
+          failedReads++;
           super.onClose(Status.INTERNAL, trailers);
         } else if (!isWithheld) {
           super.onClose(status, trailers);

@@ -236,20 +236,51 @@ class ManyContendersTest extends TwoProcesses {
   }
 
   @Test
-  void waitersAreServedIfTheOldestKeyCannotBeVerified() {
+  void waitersAreServedAfterTheMirrorHasFailedToReadTheQueue() {
     HeldLock held = second.lock("a").acquire(FOREVER);
     List<CompletableFuture<HeldLock>> waiting = queueBehindTheHolder(6);
     proxy.dropsEvents = true;
     held.close();
     cluster.advance(MOMENT);
     proxy.dropsEvents = false;
-    proxy.failsCountsUnder = "a/";
+    proxy.failsReadsUnder = "a/";
 
-    cluster.advance(ofSeconds(16)); // the next verification is retried until its call times out
+    cluster.advance(ofSeconds(20)); // the next read is retried until its call times out
+    proxy.failsReadsUnder = null;
+    cluster.advance(ofSeconds(2));
 
-    assertThat(proxy.failedCounts).isPositive();
+    assertThat(proxy.failedReads).isPositive();
     assertThat(waiting.get(0)).isCompleted();
     assertServedInOrder(waiting);
+  }
+
+  @Test
+  void aBurstOfWaitersIsServedIfTheMirrorGetsNoEventAtAll() {
+    proxy.dropsEvents = true;
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> openers = queueTogether(4);
+    openers.subList(0, 3).forEach(opener -> opener.cancel(true));
+    List<CompletableFuture<HeldLock>> waiting = new ArrayList<>(queueTogether(8));
+    waiting.add(openers.get(3));
+
+    held.close();
+    cluster.advance(ofSeconds(10));
+
+    assertThat(waiting).anyMatch(CompletableFuture::isDone);
+    assertServedInOrder(waiting);
+  }
+
+  @Test
+  void readingTheQueueAgainDoesNotDelayARelease() {
+    HeldLock held = second.lock("a").acquire(FOREVER);
+    List<CompletableFuture<HeldLock>> waiting = queueBehindTheHolder(6);
+    cluster.advance(ofSeconds(100));
+    cluster.runUntil("the next read", () -> !watchedKeys().contains("a/"));
+
+    held.close();
+    cluster.advance(MOMENT);
+
+    assertThat(waiting.get(0)).isCompleted();
   }
 
   /** etcd omits the previous value of a key if that value has just been compacted. */

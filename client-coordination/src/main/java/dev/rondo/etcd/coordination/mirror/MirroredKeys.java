@@ -94,10 +94,6 @@ final class MirroredKeys {
     return releasedAt.getOrDefault(key, Revision.NONE).compareTo(later.identity().created()) > 0;
   }
 
-  boolean isOldest(Bytes key) {
-    return oldest().filter(key::equals).isPresent();
-  }
-
   /** Returns whether the changes so far include the creation of the waiter's key. */
   boolean hasReached(Waiter waiter) {
     return revision.compareTo(waiter.identity().created()) >= 0;

@@ -5,17 +5,15 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
+import dev.rondo.etcd.coordination.recheck.QueueRecheck;
 import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.coordination.shared.PendingWatches;
-import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a queue once, and then applies the events of one watch to the result. Confined to the
  * client's task loop.
+ *
+ * <p>If the oldest key stays the same for a while, the watch may have lost an event, so the queue
+ * has to be read again. A queue has only a few mirrors, so each reads as often as the first waiter
+ * would.
  */
 final class QueueFollower implements WatchListener {
   /** Receives the results until the follower is stopped. */
@@ -40,35 +42,26 @@ final class QueueFollower implements WatchListener {
     /** Called if the keys may be outdated, or etcd was unavailable. A new follower may succeed. */
     void onOutdated();
 
+    /** Called if the oldest key has not changed for a while. A new follower has to take over. */
+    void onSilence();
+
     /** Called if the queue cannot be mirrored. */
     void onFailure();
   }
 
-  /** How often the follower checks that an oldest key that has not changed still exists. */
-  private static final Duration VERIFICATION_INTERVAL = Duration.ofSeconds(5);
-
-  /**
-   * How soon the oldest key is checked after a later key has been deleted. That normally means that
-   * a waiter has given up. But the later key may have been a holder's, if the watch has lost the
-   * deletion of the oldest key.
-   */
-  private static final Duration DOUBT_DELAY = Duration.ofMillis(500);
-
-  private final TaskLoop tasks;
   private final QueueSource source;
   private final KeyRange range;
   private final Owner owner;
+  private final QueueRecheck recheck;
   private @Nullable MirroredKeys keys; // null until the read has completed
   private @Nullable CompletableFuture<Watch> watch;
-  private @Nullable Bytes doubted; // set while the timer below runs with DOUBT_DELAY
-  private @Nullable Timer verification;
   private boolean isStopped;
 
   QueueFollower(TaskLoop tasks, QueueSource source, KeyRange range, Owner owner) {
-    this.tasks = tasks;
     this.source = source;
     this.range = range;
     this.owner = owner;
+    this.recheck = new QueueRecheck(tasks.scheduler(), tasks, owner::onSilence);
   }
 
   void start() {
@@ -88,7 +81,7 @@ final class QueueFollower implements WatchListener {
     }
     MirroredKeys known = new MirroredKeys(read, source.isContender());
     keys = known;
-    verifyAfter(VERIFICATION_INTERVAL, known);
+    recheck.start(QueueRecheck.FIRST);
     watch =
         source
             .kv()
@@ -126,7 +119,7 @@ final class QueueFollower implements WatchListener {
       return;
     }
     List<Bytes> deleted = new ArrayList<>();
-    boolean isOutOfTurn = false;
+    Optional<Bytes> oldest = known.oldest();
     for (WatchEvent event : batch.events()) {
       if (!(event instanceof WatchEvent.Change change)) {
         owner.onOutdated(); // the watch has reconnected or resynced, perhaps after a restore
@@ -134,49 +127,16 @@ final class QueueFollower implements WatchListener {
       }
       if (change instanceof WatchEvent.Delete) {
         deleted.add(change.key());
-        isOutOfTurn |= !known.isOldest(change.key());
       }
       if (!known.apply(change)) {
         owner.onFailure();
         return;
       }
     }
-    if (isOutOfTurn && (doubted == null || !known.isOldest(doubted))) {
-      doubted = known.oldest().orElse(null);
-      verifyAfter(DOUBT_DELAY, known);
+    if (!known.oldest().equals(oldest)) {
+      recheck.start(QueueRecheck.FIRST);
     }
     owner.onChanged(known, deleted);
-  }
-
-  /** Replaces the scheduled verification. A key is verified only if it stays the oldest key. */
-  private void verifyAfter(Duration delay, MirroredKeys known) {
-    Optional<Bytes> oldest = known.oldest();
-    Timer.stop(verification);
-    verification =
-        tasks.after(
-            delay,
-            () -> {
-              doubted = null;
-              verifyAfter(VERIFICATION_INTERVAL, known);
-              oldest.filter(known::isOldest).ifPresent(key -> verify(known, key));
-            });
-  }
-
-  /**
-   * Checks that the oldest key still exists. If the watch had lost its deletion, all waiters would
-   * wait forever.
-   */
-  private void verify(MirroredKeys known, Bytes oldest) {
-    handleFailureOf(
-        source
-            .kv()
-            .get(KeyRange.key(oldest), GetOptions::countOnly)
-            .thenAccept(
-                found -> {
-                  if (!isStopped && found.count() == 0 && known.isOldest(oldest)) {
-                    owner.onOutdated();
-                  }
-                }));
   }
 
   @Override
@@ -188,7 +148,7 @@ final class QueueFollower implements WatchListener {
 
   void stop() {
     isStopped = true;
-    Timer.stop(verification);
+    recheck.stop();
     if (watch != null) {
       PendingWatches.close(watch);
     }

@@ -240,11 +240,20 @@ public final class QueueMirror {
     /** The waiters keep waiting, because their own reads would fail during an outage. */
     @Override
     public void onOutdated() {
-      Objects.requireNonNull(follower).stop();
-      QueueFollower next = new QueueFollower(tasks, source, range, this);
-      follower = next;
-      earlier = List.copyOf(waiters.values());
+      QueueFollower next = replaceFollower();
       scheduler.afterOrAtClose(backoff.next(), () -> tasks.execute(next::start));
+    }
+
+    @Override
+    public void onSilence() {
+      replaceFollower().start();
+    }
+
+    private QueueFollower replaceFollower() {
+      Objects.requireNonNull(follower).stop();
+      follower = new QueueFollower(tasks, source, range, this);
+      earlier = List.copyOf(waiters.values());
+      return follower;
     }
 
     @Override

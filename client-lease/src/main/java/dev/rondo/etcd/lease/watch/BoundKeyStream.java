@@ -81,10 +81,15 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     Bytes key = waiting.iterator().next();
     requested = key;
     timeout = watcher.tasks().after(creationTimeout, () -> watcher.timedOut(this));
+    // The key is written as a range, so that etcd's gRPC proxy does not merge this watch with an
+    // ordinary watch of the key. That watch may have ended because of a compaction.
     rpc.send(
         WatchRequest.newBuilder()
             .setCreateRequest(
-                WatchCreateRequest.newBuilder().setKey(Wire.bytes(key)).setWatchId(nextId++))
+                WatchCreateRequest.newBuilder()
+                    .setKey(Wire.bytes(key))
+                    .setRangeEnd(Wire.bytes(key.append(Bytes.of((byte) 0))))
+                    .setWatchId(nextId++))
             .build());
   }
 

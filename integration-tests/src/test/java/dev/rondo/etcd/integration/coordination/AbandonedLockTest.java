@@ -15,6 +15,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Command;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,12 +89,36 @@ class AbandonedLockTest {
         LeaseId lease = LeaseId.of(late.getLease());
         Bytes key = Bytes.utf8(late.getKey().toStringUtf8());
         assertThat(key.utf8()).startsWith("lock/");
-        for (int i = 0; i < 2; i++) { // the first one may be removed before it is watched for
+        for (int i = 0; i < 2; i++) { // the first one may be removed by the first deletion
           others.kv().put(key, Bytes.EMPTY, put -> put.lease(lease)); // as the member would
           await().until(() -> others.kv().get(key).isEmpty());
         }
         others.coordination().lock("lock").acquire(LONG).close();
         frozen.resume();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
+  void acquisitionsThatTimeOutDuringAStallLeaveNoWatch(EtcdBackend backend) {
+    try (var cluster = backend.cluster().start();
+        var etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      EtcdMember member = cluster.member(0);
+      Lock lock = etcd.coordination().withTtl(LONG).lock("lock");
+      lock.acquire(LONG).close();
+
+      member.pause();
+      Stream.generate(() -> lock.acquireAsync(ofMillis(200)))
+          .limit(20)
+          .toList()
+          .forEach(attempt -> assertThat(attempt).failsWithin(LONG));
+      member.resume();
+
+      try (HeldLock held = lock.acquire(LONG)) { // keeps the session in use, and has one watch
+        await()
+            .during(ofSeconds(1))
+            .until(() -> member.metrics().contains("\netcd_debugging_mvcc_watcher_total 1\n"));
       }
     }
   }

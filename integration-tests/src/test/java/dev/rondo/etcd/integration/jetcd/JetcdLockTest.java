@@ -16,6 +16,7 @@ import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.jetcd.program.Recorder;
 import dev.rondo.etcd.jetcd.RondoJetcd;
 import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.testing.EventLoss;
 import dev.rondo.etcd.testing.etcd.Etcdctl;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -156,6 +157,25 @@ class JetcdLockTest {
 
     assertThat(leaders.next().getKv().getKey()).isEqualTo(second.get().getLeader().getKey());
     assertThat(leaders.hasEnd()).isFalse();
+  }
+
+  @Test
+  void candidatesAndObserversFindTheNextLeaderWithoutWatchEvents() throws Exception {
+    EventLoss loss = new EventLoss(() -> true);
+    Election direct = client.getElectionClient();
+    LeaderKey first = direct.campaign(lock, lease(), ByteSequence.EMPTY).get().getLeader();
+    try (Client lossy = builder().interceptor(loss).build()) {
+      Election elections = lossy.getElectionClient();
+      Recorder<LeaderResponse> leaders = Recorder.observing(elections, lock);
+      assertThat(leaders.next().getKv().getKey()).isEqualTo(first.getKey());
+      CompletableFuture<CampaignResponse> second = elections.campaign(lock, lease(), lock);
+      awaitQueueOf(2);
+
+      direct.resign(first).get();
+
+      assertThat(leaders.next().getKv().getKey()).isEqualTo(second.get().getLeader().getKey());
+      assertThat(loss.lost()).isPositive();
+    }
   }
 
   @Test

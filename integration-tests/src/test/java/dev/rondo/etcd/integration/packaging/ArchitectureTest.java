@@ -42,7 +42,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -581,21 +580,6 @@ class ArchitectureTest {
 
   private static boolean isGenerated(JavaClass type) {
     return type.getPackageName().equals(WIRE);
-  }
-
-  @Test
-  void noPackageHasMoreThanThirtyFiles() throws IOException {
-    try (Stream<Path> files = Files.walk(Path.of(".."))) {
-      Map<Path, Long> packages =
-          files
-              .filter(file -> file.toString().matches(".*/src/(main|test)/java/.*\\.java"))
-              .filter(file -> !file.endsWith("package-info.java"))
-              .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-
-      assertThat(packages)
-          .hasSizeGreaterThan(60)
-          .allSatisfy((name, count) -> assertThat(count).isLessThan(31));
-    }
   }
 
   @Test

@@ -127,8 +127,13 @@ final class BridgedElection implements Election {
   @Override
   public void observe(ByteSequence election, Listener listener) {
     new ElectionObserver(
-            observers, starter, leader -> listener.onNext(response(leader)), listener::onError)
-        .start(Queues.keys(queue(election)));
+            observers,
+            starter,
+            queues,
+            Queues.keys(queue(election)),
+            leader -> listener.onNext(response(leader)),
+            listener::onError)
+        .start();
   }
 
   /**

@@ -36,13 +36,24 @@ final class WatchStarter {
   private final AsyncKvClient kv;
 
   WatchStarter(Connection connection, JetcdCalls calls, WatchBarrier barrier) {
-    this.barrier = barrier;
-    this.calls = calls;
-    this.kv =
+    this(
         KvClient.over(connection)
             .async()
             .with(calls.forClients())
-            .with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true));
+            .with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true)),
+        calls,
+        barrier);
+  }
+
+  private WatchStarter(AsyncKvClient kv, JetcdCalls calls, WatchBarrier barrier) {
+    this.kv = kv;
+    this.calls = calls;
+    this.barrier = barrier;
+  }
+
+  /** Returns a starter for the bridge's own watches, which a proxy must not merge with others. */
+  WatchStarter unmerged() {
+    return new WatchStarter(kv.with(call -> call.unmergedWatches()), calls, barrier);
   }
 
   /** Returns the executor on which listeners are called. */

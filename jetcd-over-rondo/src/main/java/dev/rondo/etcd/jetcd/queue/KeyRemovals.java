@@ -4,13 +4,14 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.coordination.recheck.LatePutSearch;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
-import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,14 +28,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A delayed delete could remove the key of a later acquisition. Each delete is therefore
  *       conditional on the key's create revision.
  *   <li>A delayed put could recreate a key that no caller wants, which would block the queue. After
- *       a put that got no response, this class therefore watches the deleted key, and deletes it
- *       again if it reappears.
+ *       a put that got no response, this class therefore looks for the deleted key from time to
+ *       time, and deletes it again if it reappears.
  * </ul>
  */
 final class KeyRemovals {
-  /** How long the client assumes that a put without a response may still be applied. */
-  private static final Duration MAX_PUT_DELAY = Duration.ofMinutes(10);
-
   private final QueueContext context;
 
   /** The deletions that are in progress. These futures never fail. */
@@ -43,26 +41,28 @@ final class KeyRemovals {
   private final Map<Bytes, Integer> unansweredPuts = new HashMap<>();
 
   /**
-   * The keys that should not exist, but that a delayed put may recreate. Completing a key's future
-   * stops the watch on that key.
+   * The keys that should not exist, but that a delayed put may recreate. Each value is an object
+   * that stands for one period in which the key is unwanted.
    */
-  private final Map<Bytes, CompletableFuture<Void>> unwanted = new HashMap<>();
+  private final Map<Bytes, Object> unwanted = new LinkedHashMap<>();
 
+  private final LatePutSearch latePuts;
   private boolean isClosed;
 
   KeyRemovals(QueueContext context) {
     this.context = context;
+    this.latePuts = new LatePutSearch(context.scheduler(), context.tasks(), this::removeUnwanted);
   }
 
   /** Records that a put of {@code key} got no response, and may still be applied. */
   void putUnanswered(Bytes key) {
     unansweredPuts.merge(key, 1, Integer::sum);
     context.after(
-        MAX_PUT_DELAY,
+        LatePutSearch.PERIOD,
         () -> {
           if (unansweredPuts.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1)
               == null) {
-            stopWatching(key);
+            unwanted.remove(key);
           }
         });
   }
@@ -73,7 +73,7 @@ final class KeyRemovals {
    * deletions.
    */
   void beforeUse(Bytes key, Runnable task) {
-    stopWatching(key);
+    unwanted.remove(key);
     var unused = earlier(key).thenRun(task);
   }
 
@@ -83,7 +83,8 @@ final class KeyRemovals {
    */
   void close() {
     isClosed = true;
-    List.copyOf(unwanted.keySet()).forEach(this::stopWatching);
+    unwanted.clear();
+    latePuts.stop();
   }
 
   /** Returns a future that completes when all deletions that are in progress have finished. */
@@ -109,7 +110,7 @@ final class KeyRemovals {
     removals.put(key, all);
     var unused = all.thenRun(() -> removals.remove(key, all));
     if (unansweredPuts.containsKey(key) && !isClosed) {
-      watchAfter(removal, key);
+      searchAfter(removal, key);
     }
     return removal.thenApply(TxnResult::header);
   }
@@ -127,36 +128,42 @@ final class KeyRemovals {
     return removals.getOrDefault(key, CompletableFuture.completedFuture(null));
   }
 
-  private void watchAfter(CompletableFuture<TxnResult> removal, Bytes key) {
-    CompletableFuture<Void> stop =
-        unwanted.computeIfAbsent(key, absent -> new CompletableFuture<>());
+  /** A deletion that has not succeeded has left the key of a later acquisition, which must stay. */
+  private void searchAfter(CompletableFuture<TxnResult> removal, Bytes key) {
+    Object period = new Object();
+    unwanted.put(key, period);
     var unused =
-        removal.thenAccept(
-            deleted -> {
-              if (deleted.succeeded() && !stop.isDone()) {
-                removeIfPut(key, deleted.header().revision(), stop);
+        removal.whenComplete(
+            (deleted, failure) -> {
+              if (deleted == null || !deleted.succeeded()) {
+                unwanted.remove(key, period);
+              } else if (!isClosed) {
+                latePuts.start();
               }
             });
   }
 
-  private void removeIfPut(Bytes key, Revision after, CompletableFuture<Void> stop) {
-    CompletableFuture<Void> change = context.nextChange(key, after);
-    CompletableFuture<?> unused = stop.thenRun(() -> change.cancel(true));
-    unused =
-        change
-            .thenCompose(none -> createRevision(context.kvWithoutTimeout(), key))
-            .thenAccept(
-                created -> {
-                  if (!stop.isDone()) {
-                    var unusedRemoval = remove(context.kvWithoutTimeout(), key, created);
-                  }
-                });
+  /** Reads one key after the other, so that many keys do not cause a burst of requests. */
+  private CompletableFuture<?> removeUnwanted() {
+    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+    for (Bytes key : List.copyOf(unwanted.keySet())) {
+      done = done.thenComposeAsync(none -> removeIfPut(key), context.tasks());
+    }
+    return done;
   }
 
-  private void stopWatching(Bytes key) {
-    CompletableFuture<Void> stop = unwanted.remove(key);
-    if (stop != null) {
-      stop.complete(null);
+  private CompletableFuture<?> removeIfPut(Bytes key) {
+    Object period = unwanted.get(key);
+    if (period == null || removals.containsKey(key)) {
+      return CompletableFuture.completedFuture(null);
     }
+    return createRevision(context.kvForRechecks(), key)
+        .thenAccept(
+            created -> {
+              if (!created.equals(Revision.NONE) && period.equals(unwanted.get(key))) {
+                var unused = remove(context.kvWithoutTimeout(), key, created);
+              }
+            })
+        .exceptionally(failure -> null); // the next search reads the key again
   }
 }

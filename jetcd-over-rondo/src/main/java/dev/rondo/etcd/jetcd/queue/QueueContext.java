@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.StartingWatches;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -52,6 +53,15 @@ record QueueContext(AsyncKvClient kv, Executor tasks, JetcdCalls calls) {
   /** Returns a client whose calls keep waiting and retrying through an outage of any length. */
   AsyncKvClient kvWithoutTimeout() {
     return kv.with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true).idempotent(true));
+  }
+
+  /** Returns a client for the reads that no caller has asked for. */
+  AsyncKvClient kvForRechecks() {
+    return kvWithoutTimeout().with(call -> call.background(true));
+  }
+
+  Scheduler scheduler() {
+    return calls.direct().scheduler();
   }
 
   /** Runs a task on {@link #tasks} after {@code delay}, or earlier if the connection is closed. */

@@ -12,6 +12,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.coordination.recheck.QueueRecheck;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
@@ -24,6 +25,7 @@ import dev.rondo.etcd.kv.TxnResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * that use the same lease for the same queue share one instance.
  *
  * <p>The wait watches only the key directly ahead of its own key, so that releasing a lock wakes up
- * one client instead of all of them. Not thread-safe: use it only on the {@link QueueContext#tasks}
- * executor.
+ * one client instead of all of them. A watch can lose events, so the wait also reads the queue from
+ * time to time ({@link QueueRecheck}). Not thread-safe: use it only on the {@link
+ * QueueContext#tasks} executor.
  */
 final class QueueWait {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
@@ -61,12 +64,15 @@ final class QueueWait {
   private final LeaseId lease;
   private final Revision newestHeld;
   private final Backoff backoff;
+  private final QueueRecheck recheck;
   private final List<Caller<?>> callers = new ArrayList<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Completes when the key directly ahead in the queue changes. */
   private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
 
+  private Bytes awaited = Bytes.EMPTY; // the key directly ahead
+  private long position; // at the latest read
   private @Nullable Bytes value;
   private Revision created = Revision.NONE;
   private int epoch; // The store's epoch when the put was sent. A restore changes the epoch.
@@ -107,8 +113,8 @@ final class QueueWait {
     this.queue = queue;
     this.key = key;
     this.lease = lease;
-    this.backoff =
-        new Backoff(context.calls().direct().scheduler(), INITIAL_BACKOFF, MAX_BACKOFF, 0.25);
+    this.backoff = new Backoff(context.scheduler(), INITIAL_BACKOFF, MAX_BACKOFF, 0.25);
+    this.recheck = new QueueRecheck(context.scheduler(), context.tasks(), this::readAgain);
   }
 
   /**
@@ -163,7 +169,7 @@ final class QueueWait {
     Op put = Op.put(key, value == null ? Bytes.EMPTY : value, options -> options.lease(lease));
     Txn txn =
         Txn.when(Compare.missing(key))
-            .then(newest(Revision.NONE), put, Op.get(key))
+            .then(newest(Revision.NONE, 1), put, Op.get(key))
             .orElse(Op.get(key));
     // Without waitForReady, a timeout is reported to the callers, so it must be the timeout that
     // the application has configured.
@@ -178,7 +184,7 @@ final class QueueWait {
     // The key can be deleted if it is too new for any earlier call to hold it.
     isRemovable |= result.succeeded() || created.compareTo(newestHeld) > 0;
     if (result.succeeded()) {
-      decide(new QueueHead(result.header(), own), result.get(0).kvs());
+      decide(new QueueHead(result.header(), own), result.get(0).kvs(), result.get(0).count());
     } else {
       check();
     }
@@ -236,34 +242,39 @@ final class QueueWait {
   }
 
   /**
-   * Returns an operation that reads the queue's newest key among those that were created at or
+   * Returns an operation that reads the queue's newest keys among those that were created at or
    * before {@code upTo}. {@link Revision#NONE} means no limit.
    */
-  private Op newest(Revision upTo) {
+  private Op newest(Revision upTo, int limit) {
     return Op.get(
         queue,
         get ->
             get.maxCreateRevision(upTo)
                 .sort(SortTarget.CREATE, SortOrder.DESCEND)
-                .limit(1)
+                .limit(limit)
                 .keysOnly());
   }
 
-  private void check() {
-    send(
-        context.kvWithoutTimeout(),
-        Txn.of(Op.get(key), newest(Revision.of(created.value() - 1))),
-        this::checked,
-        this::fail);
+  /** Returns a read of the own key, and of enough older keys to tell the waiter's position. */
+  private Txn readPlace() {
+    return Txn.of(Op.get(key), newest(Revision.of(created.value() - 1), QueueRecheck.FAR));
   }
 
-  private void checked(TxnResult result) {
-    List<KeyValue> own = result.get(0).kvs();
-    if (own.isEmpty() || !own.get(0).createRevision().equals(created)) {
-      keyLost();
-    } else {
-      decide(new QueueHead(result.header(), own.get(0)), result.get(1).kvs());
-    }
+  private Optional<KeyValue> ownKeyIn(TxnResult place) {
+    return place.get(0).kvs().stream()
+        .filter(own -> own.createRevision().equals(created))
+        .findAny();
+  }
+
+  private void check() {
+    send(context.kvWithoutTimeout(), readPlace(), this::checked, this::fail);
+  }
+
+  private void checked(TxnResult place) {
+    List<KeyValue> older = place.get(1).kvs();
+    ownKeyIn(place)
+        .ifPresentOrElse(
+            own -> decide(new QueueHead(place.header(), own), older, older.size()), this::keyLost);
   }
 
   private void keyLost() {
@@ -277,7 +288,12 @@ final class QueueWait {
     }
   }
 
-  private void decide(QueueHead own, List<KeyValue> older) {
+  /**
+   * Holds the lock or waits.
+   *
+   * @param older begins with the key directly ahead of the own key
+   */
+  private void decide(QueueHead own, List<KeyValue> older, long position) {
     isRemovable |= !older.isEmpty();
     if (callers.isEmpty()) {
       end();
@@ -289,21 +305,56 @@ final class QueueWait {
       hold(own);
     } else {
       foreignKeys.check(queue, older.get(0));
-      await(older.get(0).key(), own.header().revision());
+      await(older.get(0).key(), own.header().revision(), position);
     }
   }
 
-  private void await(Bytes older, Revision revision) {
+  private void await(Bytes older, Revision revision, long position) {
+    awaited = older;
     change = context.nextChange(older, revision);
+    readAgainLater(position);
     var unused =
         change.whenComplete(
             (none, failure) -> {
+              recheck.stop();
               if (failure == null) {
                 check();
               } else if (!(failure instanceof CancellationException)) {
                 fail(failure);
               }
             });
+  }
+
+  private void readAgainLater(long position) {
+    this.position = position;
+    recheck.start(position);
+  }
+
+  /** Reads the queue while the watch stays open, and ends the wait if the watch has missed that. */
+  private void readAgain() {
+    CompletableFuture<Void> current = change;
+    var unused =
+        context
+            .kvForRechecks()
+            .txn(readPlace())
+            .whenComplete(
+                (place, failure) -> {
+                  if (current.isDone()) {
+                    return;
+                  }
+                  if (failure != null) {
+                    readAgainLater(position);
+                  } else if (isStillWaiting(place)) {
+                    readAgainLater(place.get(1).kvs().size());
+                  } else {
+                    current.complete(null);
+                  }
+                });
+  }
+
+  private boolean isStillWaiting(TxnResult place) {
+    return ownKeyIn(place).isPresent()
+        && place.get(1).kvs().stream().anyMatch(older -> older.key().equals(awaited));
   }
 
   private void hold(QueueHead own) {

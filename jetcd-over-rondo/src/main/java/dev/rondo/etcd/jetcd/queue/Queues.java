@@ -3,6 +3,7 @@ package dev.rondo.etcd.jetcd.queue;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
@@ -11,9 +12,12 @@ import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.CloseWait;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.coordination.recheck.ObservedElection;
+import dev.rondo.etcd.coordination.recheck.ObservedElection.Head;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
 import dev.rondo.etcd.kv.TxnResult;
@@ -66,7 +70,7 @@ public final class Queues {
     AsyncKvClient kv =
         KvClient.over(connection)
             .async()
-            .with(call -> call.executor(tasks).idempotent(false).batching(false));
+            .with(call -> call.executor(tasks).idempotent(false).batching(false).unmergedWatches());
     context = new QueueContext(kv, tasks, calls);
     leases = LeaseClient.over(connection).async().with(calls.forClients());
     removals = new KeyRemovals(context);
@@ -180,10 +184,34 @@ public final class Queues {
   public CompletableFuture<Optional<QueueHead>> head(Bytes name) {
     return Operations.map(
         "leader",
-        context
-            .kvWithTimeout()
-            .get(keys(name), get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1)),
+        readOldest(context.kvWithTimeout(), keys(name)),
         found -> found.kvs().stream().findAny().map(kv -> new QueueHead(found.header(), kv)));
+  }
+
+  private static CompletableFuture<RangeResult> readOldest(AsyncKvClient kv, KeyRange queue) {
+    return kv.get(queue, get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1));
+  }
+
+  /** Returns the state for an observer of an election, which is confined to {@code executor}. */
+  public ObservedElection observed(KeyRange queue, Executor executor) {
+    AsyncKvClient kv = context.kvForRechecks();
+    return new ObservedElection(
+        context.scheduler(),
+        executor,
+        kv,
+        new ObservedElection.Candidates() {
+          @Override
+          public boolean include(KeyValue key) {
+            return true;
+          }
+
+          @Override
+          public CompletableFuture<Head> readOldest() {
+            return Queues.readOldest(kv, queue)
+                .thenApply(
+                    found -> new Head(found.kvs().stream().findAny(), found.header().revision()));
+          }
+        });
   }
 
   /**

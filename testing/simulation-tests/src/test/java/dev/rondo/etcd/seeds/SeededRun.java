@@ -16,6 +16,7 @@ import dev.rondo.etcd.seeds.lease.LeaseHolders;
 import dev.rondo.etcd.seeds.lease.LockHolders;
 import dev.rondo.etcd.seeds.lease.RegisteredServices;
 import dev.rondo.etcd.seeds.lease.SteadyLeases;
+import dev.rondo.etcd.seeds.lost.LostEventsRun;
 import dev.rondo.etcd.seeds.routine.RoutineRun;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RecoveryCheck;
@@ -98,8 +99,8 @@ final class SeededRun {
   }
 
   /**
-   * Runs a seed, and then its routine event, its misrouting and its short faults on clusters of
-   * their own.
+   * Runs a seed, and then its routine event, its misrouting, its lost watch events and its short
+   * faults on clusters of their own.
    */
   static void runAll(long seed) {
     SeededRun run = new SeededRun(seed);
@@ -110,7 +111,13 @@ final class SeededRun {
     run.traced(misrouted, () -> MisroutedRun.run(seed, misrouted));
     EventLoop balanced = new EventLoop(seed);
     run.traced(balanced, () -> ForeignBackendRun.run(balanced));
+    runLostEvents(seed);
     runShortFaults(seed);
+  }
+
+  static void runLostEvents(long seed) {
+    EventLoop own = new EventLoop(seed);
+    new SeededRun(seed).traced(own, () -> LostEventsRun.run(own));
   }
 
   static void runShortFaults(long seed) {
@@ -171,7 +178,7 @@ final class SeededRun {
 
     context.stopChecks();
     workloads.forEach(SeededWorkload::close);
-    awaitNone("watched", this::watchedData);
+    awaitNone("watched", this::watchedKeys);
     workloads.forEach(workload -> awaitNone("stored", workload::leftovers));
     context.setup.logins().ifPresent(logins -> watchAfterExpiry(logins.tokenTtl()));
 
@@ -236,12 +243,8 @@ final class SeededRun {
     applications.forEach(Application::checkCanWatch);
   }
 
-  /** A lock may watch for a late key of its own for as long as its session lives. */
-  private List<String> watchedData() {
-    return cluster.members().stream()
-        .flatMap(member -> member.watchedKeys().stream())
-        .filter(key -> !key.startsWith(LockHolders.KEYS))
-        .toList();
+  private List<String> watchedKeys() {
+    return cluster.members().stream().flatMap(member -> member.watchedKeys().stream()).toList();
   }
 
   private void awaitNone(String state, Supplier<List<?>> remaining) {

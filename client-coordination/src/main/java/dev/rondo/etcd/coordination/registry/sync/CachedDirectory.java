@@ -73,6 +73,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
             .kv()
             .async()
             .with(context.settingsFor(tasks))
+            .with(call -> call.unmergedWatches())
             .cache(range, CacheOptions::keepTrying)
             .whenComplete(
                 (opened, thrown) ->

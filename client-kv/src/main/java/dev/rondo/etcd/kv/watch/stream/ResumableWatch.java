@@ -181,7 +181,7 @@ final class ResumableWatch implements WatchBuffer.Owner {
     if (changes.isEmpty() || delivery.isClosed()) {
       return !delivery.isClosed();
     }
-    List<WatchEvent.Change> wanted = range.withoutSlots(changes);
+    List<WatchEvent.Change> wanted = range.visible(changes);
     int taken = wanted.isEmpty() ? 0 : delivery.buffer().offer(wanted, header);
     if (taken > 0) {
       advanceTo(wanted.get(taken - 1).revision());
@@ -190,7 +190,7 @@ final class ResumableWatch implements WatchBuffer.Owner {
     if (taken < wanted.size()) {
       state.set(WatchState.BEHIND);
       moveTo(new Parked());
-    } else if (next <= last.value()) { // the last revisions changed only slot keys
+    } else if (next <= last.value()) { // the last revisions changed only hidden keys
       advanceTo(last);
       delivery.skipTo(last, header);
     }

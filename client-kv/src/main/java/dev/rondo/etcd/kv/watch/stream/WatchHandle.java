@@ -74,7 +74,7 @@ public final class WatchHandle implements Watch {
     return created;
   }
 
-  /** Reads the range again, because the listener could not process a batch. */
+  /** Reads the range again, because the listener has not got or not processed some changes. */
   public void restart() {
     manager.tasks().execute(watch::restart);
   }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -31,6 +32,9 @@ record WatchedRange(
     Namespace namespace, KeyRange names, Calls calls, @Nullable SlotFilter hiddenSlots) {
   private static final String OPERATION = Rpcs.Watch.STREAM.operation();
 
+  private static final Bytes LOWEST_BYTE = Bytes.of((byte) 0);
+  private static final Bytes AFTER_ALL_TEXT = Bytes.of((byte) 0xff); // never occurs in UTF-8
+
   static WatchedRange of(Calls calls, Namespace namespace, KeyRange names) {
     SlotFilter filter = slotFilter(calls, namespace, names);
     return new WatchedRange(namespace, names, calls, filter.hidesKeys() ? filter : null);
@@ -50,7 +54,10 @@ record WatchedRange(
   }
 
   /** Returns the changes that the application may see. */
-  List<WatchEvent.Change> withoutSlots(List<WatchEvent.Change> changes) {
+  List<WatchEvent.Change> visible(List<WatchEvent.Change> changes) {
+    if (names.isSingleKey() && calls.settings().hasUnmergedWatches()) {
+      return changes.stream().filter(change -> names.contains(change.key())).toList();
+    }
     return hiddenSlots == null ? changes : hiddenSlots.keep(changes, WatchEvent.Change::key);
   }
 
@@ -67,7 +74,7 @@ record WatchedRange(
     WatchCreateRequest.Builder request =
         WatchCreateRequest.newBuilder()
             .setKey(Wire.bytes(keys.start()))
-            .setRangeEnd(Wire.bytes(keys.end()))
+            .setRangeEnd(Wire.bytes(requestedEnd(keys)))
             .setStartRevision(start)
             .setProgressNotify(true)
             .setPrevKv(options.isPrevKv())
@@ -80,6 +87,22 @@ record WatchedRange(
       request.addFilters(WatchCreateRequest.FilterType.NODELETE);
     }
     return WatchRequest.newBuilder().setCreateRequest(request).build();
+  }
+
+  /**
+   * Returns the range end for a create request. {@code etcd grpc-proxy} merges all watches that
+   * have the same range, so a watch that must not be merged gets a random end. That end is just
+   * after a single key, or just before the end of a prefix, so the range stays within the prefix
+   * for which the user has permission.
+   */
+  private Bytes requestedEnd(KeyRange keys) {
+    if (!calls.settings().hasUnmergedWatches()
+        || !(keys.isSingleKey() || keys.equals(KeyRange.prefix(keys.start())))) {
+      return keys.end();
+    }
+    return keys.start()
+        .append(keys.isSingleKey() ? LOWEST_BYTE : AFTER_ALL_TEXT)
+        .append(Bytes.utf8(Long.toHexString(calls.scheduler().uniqueId())));
   }
 
   /** Returns the range including the namespace prefix. */
