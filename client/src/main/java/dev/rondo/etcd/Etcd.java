@@ -151,22 +151,29 @@ public final class Etcd implements AutoCloseable {
    * effect. See {@link Connection#close()} for details.
    *
    * <p>Close your leases and locks first. This method does not release them, so they would stay in
-   * etcd until their TTL (time to live) runs out.
+   * etcd until their TTL (time to live) runs out. To wait for other threads to release their locks,
+   * call {@link CoordinationClient#drainLocks} first.
+   *
+   * <p>Attempts that are still waiting for a lock or a leadership fail with {@code CLOSED}. This
+   * method waits up to 2 s for the removal of their keys, which would block other processes.
    */
   @Override
   public void close() {
+    coordination.drainLocks(Duration.ZERO);
     connection.close();
   }
 
   /**
    * Closes the connection gracefully: rejects new calls, waits for the calls in flight to finish,
-   * and then closes the connection. Streams, such as those of watches, are cancelled immediately.
-   * See {@link Connection#close(Duration)}.
+   * and then closes the connection. Streams, such as those of watches, are cancelled immediately,
+   * and so are attempts to acquire a lock or a leadership. See {@link Connection#close(Duration)}.
    *
    * @param timeout the maximum time to wait. Calls that are still in flight after this time fail.
    * @return whether all calls finished within the timeout
    */
   public boolean close(Duration timeout) {
+    requireNonNull(timeout, "timeout");
+    coordination.drainLocks(Duration.ZERO);
     return connection.close(timeout);
   }
 

@@ -59,7 +59,9 @@ record Acquisition<H extends HeldLock>(
 
   private Optional<H> awaitOutcome() {
     try {
-      return scheduler.get(outcome);
+      Optional<H> held = scheduler.get(outcome);
+      held.ifPresent(HeldLock::assignToCurrentThread);
+      return held;
     } catch (InterruptedException e) {
       outcome.cancel(true);
       var unused = outcome.thenAccept(Acquisition::release); // in case it has just succeeded

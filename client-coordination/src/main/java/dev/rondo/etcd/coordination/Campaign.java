@@ -37,9 +37,10 @@ import org.slf4j.LoggerFactory;
  * A failed attempt to become the leader is logged too, unless the previous attempt failed with the
  * same error code.
  *
- * <p>A campaign also stops when the connection is closed. In two more cases, it stops and logs a
- * warning: when other code interrupts the campaign's thread, and when a session that you passed to
- * {@link CoordinationClient#with(Session)} has ended.
+ * <p>A campaign also stops when the connection is closed, or when it would wait for the leadership
+ * after {@link CoordinationClient#drainLocks}. In two more cases, it stops and logs a warning: when
+ * other code interrupts the campaign's thread, and when a session that you passed to {@link
+ * CoordinationClient#with(Session)} has ended.
  */
 public final class Campaign implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
@@ -270,7 +271,7 @@ public final class Campaign implements AutoCloseable {
   private void failed(Throwable failure) {
     Code code = failure instanceof EtcdException known ? known.code() : Code.UNKNOWN;
     Session given = recipes.sessions().given();
-    if (recipes.scheduler().isClosed()) {
+    if (recipes.scheduler().isClosed() || recipes.heldLocks().isDraining()) {
       isStopped = true;
     } else if (given != null && !given.isAlive()) {
       reportEnd(

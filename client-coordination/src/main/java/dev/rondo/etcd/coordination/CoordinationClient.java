@@ -316,6 +316,31 @@ public final class CoordinationClient {
     return recipes.heldLocks().isAnyHeldExcept(Election.OPERATION);
   }
 
+  /**
+   * Prepares for closing the connection: stops all acquisitions, and waits until the locks, read
+   * locks and semaphore permits that are held through the connection have been released or lost.
+   * Afterwards, {@link #holdsLocks} tells you whether any are left.
+   *
+   * <p>From this call on, every attempt to acquire a lock or a leadership through the connection
+   * fails with {@code CLOSED}. That includes the attempts that are already waiting, whose keys the
+   * client removes. This cannot be undone. The owner of a {@link FencedLock} can still lock it
+   * again, and all other calls continue to work.
+   *
+   * <p>This method does not wait for leaderships. It also does not wait for a lock that was
+   * acquired by the calling thread, or by a thread that has called {@code System.exit}, because
+   * those threads cannot release their locks meanwhile. A lock that was acquired asynchronously
+   * belongs to no thread, so this method always waits for it.
+   *
+   * <p>An interrupt during the wait ends the wait, but an interrupt before the call does not. In
+   * both cases, the interrupt flag stays set.
+   *
+   * @param timeout the maximum time to wait; zero or less only stops the acquisitions
+   */
+  public void drainLocks(Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
+    recipes.heldLocks().drain(recipes.scheduler(), Election.OPERATION, timeout);
+  }
+
   @Override
   public String toString() {
     return "CoordinationClient[ttl=" + DurationText.of(ttl()) + "]";

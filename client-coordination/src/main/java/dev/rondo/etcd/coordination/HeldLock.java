@@ -224,6 +224,10 @@ public class HeldLock implements AutoCloseable {
     return key.loss();
   }
 
+  void assignToCurrentThread() {
+    recipes.heldLocks().assignToCurrentThread(this);
+  }
+
   QueueKey key() {
     return key;
   }

@@ -1,20 +1,31 @@
 package dev.rondo.etcd.coordination.shared;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks, permits and leaderships that are held through one connection. The connection closes
- * this object before it closes the leases. Thread-safe.
+ * The locks, permits and leaderships that are held through one connection, and the attempts to
+ * acquire more. The connection closes this object before it closes the leases. Thread-safe.
  */
 public final class HeldLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HeldLocks.class);
@@ -22,12 +33,112 @@ public final class HeldLocks implements AutoCloseable {
   /** Limits the length of the warning. */
   private static final int MAX_NAMES = 10;
 
-  private record Entry(String kind, KeyRange keys, BooleanSupplier isHeld) {}
+  /**
+   * Neither a holder's {@code System.exit} nor its lease's expiry sends a signal, so waits poll.
+   */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+
+  /**
+   * A lock.
+   *
+   * @param thread the thread whose blocking call has acquired the lock; null if there is none
+   */
+  private record Entry(
+      String kind, KeyRange keys, BooleanSupplier isHeld, @Nullable Thread thread) {
+    /** Returns whether the holder cannot continue before the current thread has shut down. */
+    boolean isBlockedByShutdown() {
+      return thread != null
+          && (thread.equals(Thread.currentThread()) || TaskMonitor.hasCalledExit(thread));
+    }
+  }
 
   private final Map<Object, Entry> locks = new ConcurrentHashMap<>();
 
   /** An index, because every acquisition that times out looks for the locks in its queue. */
   private final Map<KeyRange, Set<Object>> byQueue = new ConcurrentHashMap<>();
+
+  /** Maps the outcome of each running attempt to the end of its clean-up. Guarded by this. */
+  private final Map<CompletableFuture<?>, CompletableFuture<?>> attempts = new LinkedHashMap<>();
+
+  private volatile boolean isDraining;
+
+  /**
+   * Registers an attempt to acquire a lock, or fails the attempt if draining has begun. An attempt
+   * must {@link #add} its lock before it completes {@code outcome}, so that {@link #drain} either
+   * fails the attempt or sees the lock.
+   *
+   * @param left completes once the attempt has succeeded, or has tried to remove its key
+   * @return whether the attempt may start
+   */
+  public boolean admit(CompletableFuture<?> outcome, CompletableFuture<?> left) {
+    synchronized (this) {
+      if (!isDraining) {
+        attempts.put(outcome, left);
+        var unused = outcome.whenComplete((held, failure) -> forget(outcome));
+        return true;
+      }
+    }
+    reject(outcome);
+    return false;
+  }
+
+  private synchronized void forget(CompletableFuture<?> outcome) {
+    var unused = attempts.remove(outcome);
+  }
+
+  private static void reject(CompletableFuture<?> outcome) {
+    outcome.completeExceptionally(
+        EtcdException.of(
+            Code.CLOSED,
+            WriteOutcome.NOT_APPLIED,
+            "lock",
+            "the client is shutting down or closed. Stop the work instead of trying again",
+            null));
+  }
+
+  public boolean isDraining() {
+    return isDraining;
+  }
+
+  /**
+   * Fails all running and future attempts, and then waits until no lock of any kind except {@code
+   * ignored} is held. See {@code CoordinationClient.drainLocks}.
+   */
+  public void drain(Scheduler scheduler, String ignored, Duration timeout) {
+    long start = scheduler.nanoTime();
+    startDraining()
+        .forEach(
+            (outcome, left) -> {
+              // The attempt also tracks its own clean-up, but may do so on its caller's thread,
+              // after this thread has begun to close the connection.
+              var unused = scheduler.closeWait().track(left);
+              reject(outcome);
+            });
+    if (timeout.compareTo(Duration.ZERO) <= 0 || !isAnyAwaited(ignored)) {
+      return;
+    }
+    log.info("waiting up to {} for the held locks to be released", DurationText.of(timeout));
+    boolean isInterrupted = Thread.interrupted(); // an earlier interrupt does not end the wait
+    try {
+      while (isAnyAwaited(ignored) && scheduler.since(start).compareTo(timeout) < 0) {
+        scheduler.sleep(Durations.min(CHECK_INTERVAL, timeout.minus(scheduler.since(start))));
+      }
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized Map<CompletableFuture<?>, CompletableFuture<?>> startDraining() {
+    isDraining = true;
+    return new LinkedHashMap<>(attempts);
+  }
+
+  private boolean isAnyAwaited(String ignored) {
+    return held().anyMatch(lock -> !lock.kind().equals(ignored) && !lock.isBlockedByShutdown());
+  }
 
   /**
    * Adds a lock.
@@ -36,8 +147,15 @@ public final class HeldLocks implements AutoCloseable {
    * @param keys the range of the lock's queue, including the namespace
    */
   public synchronized void add(Object lock, String kind, KeyRange keys, BooleanSupplier isHeld) {
-    locks.put(lock, new Entry(kind, keys, isHeld));
+    locks.put(lock, new Entry(kind, keys, isHeld, null));
     byQueue.computeIfAbsent(keys, absent -> ConcurrentHashMap.newKeySet()).add(lock);
+  }
+
+  /** Records that the current thread is the holder of {@code lock}. */
+  public void assignToCurrentThread(Object lock) {
+    locks.computeIfPresent(
+        lock,
+        (same, old) -> new Entry(old.kind(), old.keys(), old.isHeld(), Thread.currentThread()));
   }
 
   public synchronized void remove(Object lock) {
