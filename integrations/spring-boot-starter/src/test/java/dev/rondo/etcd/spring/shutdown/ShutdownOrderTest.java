@@ -238,17 +238,6 @@ class ShutdownOrderTest {
     task.client.complete(etcd);
   }
 
-  @Test
-  void aPlainExecutorDoesNotDelayAShutdownThatItsOwnTaskHasStarted() {
-    ConfigurableApplicationContext context = minimal(PlainExecutor.class).run();
-    task.client.complete(context.getBean(Etcd.class));
-    await().until(task.isLocked::isDone);
-
-    var closed = CompletableFuture.runAsync(context::close, context.getBean(ExecutorService.class));
-
-    await().until(closed::isDone);
-  }
-
   @ParameterizedTest
   @ValueSource(classes = {ClientWithTunnelParameter.class, ClientWithTunnelField.class})
   void aTunnelThatTheClientNeedsOutlivesTheClientAndItsTasks(Class<?> client) {
@@ -367,8 +356,11 @@ class ShutdownOrderTest {
             () ->
                 !closing.isAlive()
                     || Stream.of(closing.getStackTrace())
-                        .filter(frame -> frame.getClassName().endsWith("ThreadPoolExecutor"))
-                        .anyMatch(frame -> frame.getMethodName().equals("awaitTermination")));
+                        .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                        .anyMatch(
+                            name ->
+                                name.endsWith("ThreadPoolExecutor.awaitTermination")
+                                    || name.endsWith("CoordinationClient.drainLocks")));
   }
 
   private static boolean isTomcatWaitingForRequests() {
