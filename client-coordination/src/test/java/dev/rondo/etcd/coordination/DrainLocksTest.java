@@ -182,6 +182,6 @@ class DrainLocksTest extends TwoProcesses {
     assertThatThrownBy(acquisition)
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CLOSED))
-        .hasMessageContaining("the client is shutting down");
+        .hasMessageContaining("is shutting down");
   }
 }

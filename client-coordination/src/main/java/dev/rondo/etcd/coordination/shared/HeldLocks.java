@@ -92,7 +92,7 @@ public final class HeldLocks implements AutoCloseable {
             Code.CLOSED,
             WriteOutcome.NOT_APPLIED,
             "lock",
-            "the client is shutting down or closed. Stop the work instead of trying again",
+            "the client was closed or is shutting down. Stop the work instead of trying again",
             null));
   }
 

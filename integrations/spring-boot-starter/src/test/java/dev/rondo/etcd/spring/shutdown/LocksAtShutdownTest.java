@@ -70,9 +70,11 @@ class LocksAtShutdownTest {
     ConfigurableApplicationContext context = application().run();
     CoordinationClient coordination = coordination(context);
     FencedLock lock = new EtcdLockRegistry(coordination, "locks/").obtain("report");
+    var isLocked = new CompletableFuture<Void>();
     Runnable nested =
         () -> {
           lock.lock();
+          isLocked.complete(null);
           mayFinish.join();
           lock.lock();
           lock.held().kv().put("report", "done");
@@ -80,7 +82,7 @@ class LocksAtShutdownTest {
           lock.unlock();
         };
     var job = CompletableFuture.runAsync(nested, pool);
-    await().until(coordination::holdsLocks);
+    await().until(isLocked::isDone);
 
     assertThatTheJobFinishesBeforeTheEndOf(startAndAwaitBlocked(context::close), job);
   }
@@ -89,9 +91,11 @@ class LocksAtShutdownTest {
   void aJobThatAcquiresInALoopFailsInsteadOfDelayingTheShutdown() {
     ConfigurableApplicationContext context = application().run();
     CoordinationClient coordination = coordination(context);
+    var isLocked = new CompletableFuture<Void>();
     Runnable loop =
         () -> {
           HeldLock held = coordination.readLock("locks/report").acquire(PATIENCE);
+          isLocked.complete(null);
           while (true) { // holds at least one lock at all times
             try (HeldLock previous = held) {
               held = coordination.readLock("locks/report").acquire(PATIENCE);
@@ -99,7 +103,7 @@ class LocksAtShutdownTest {
           }
         };
     var job = CompletableFuture.runAsync(loop, pool);
-    await().until(coordination::holdsLocks);
+    await().until(isLocked::isDone);
 
     await().until(CompletableFuture.runAsync(context::close, pool)::isDone);
 
@@ -107,7 +111,7 @@ class LocksAtShutdownTest {
         .cause()
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CLOSED))
-        .hasMessageContaining("the client is shutting down");
+        .hasMessageContaining("is shutting down");
   }
 
   @Test
@@ -123,7 +127,7 @@ class LocksAtShutdownTest {
 
     for (CoordinationClient client : List.of(first, second)) {
       assertThatThrownBy(client.lock("locks/new")::tryAcquire)
-          .hasMessageContaining("the client is shutting down");
+          .hasMessageContaining("is shutting down");
     }
     assertThatTheJobFinishesBeforeTheEndOf(closing, job);
   }
@@ -225,15 +229,17 @@ class LocksAtShutdownTest {
    * Starts a job that holds a lock until the test lets it finish, and then writes under the lock.
    */
   private CompletableFuture<Void> startJob(CoordinationClient coordination) {
+    var isLocked = new CompletableFuture<Void>();
     Runnable work =
         () -> {
           try (HeldLock held = coordination.semaphore("locks/report", 2).acquire(PATIENCE)) {
+            isLocked.complete(null);
             mayFinish.join();
             held.kv().put("report", "done");
           }
         };
     var job = CompletableFuture.runAsync(work, pool);
-    await().until(coordination::holdsLocks);
+    await().until(isLocked::isDone);
     return job;
   }
 
@@ -268,9 +274,11 @@ class LocksAtShutdownTest {
   static final class ExitingHolder {
     public static void main(String[] arguments) {
       CoordinationClient coordination = coordination(application(arguments[0]).run());
+      var isLocked = new CompletableFuture<Void>();
       Runnable job =
           () -> {
             try (HeldLock held = coordination.lock("locks/report").acquire(PATIENCE)) {
+              isLocked.complete(null);
               await()
                   .until(
                       () ->
@@ -280,7 +288,7 @@ class LocksAtShutdownTest {
             }
           };
       new Thread(job).start();
-      await().until(coordination::holdsLocks);
+      await().until(isLocked::isDone);
       coordination.lock("locks/exiting").acquire(PATIENCE);
       System.exit(3);
     }
