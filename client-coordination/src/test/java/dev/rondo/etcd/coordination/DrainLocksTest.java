@@ -127,13 +127,18 @@ class DrainLocksTest extends TwoProcesses {
   void theOwnerOfAReentrantLockCanLockItAgain() {
     FencedLock lock = first.reentrantLock("a");
     lock.lock();
+    try {
+      first.drainLocks(ZERO);
 
-    first.drainLocks(ZERO);
-
-    lock.lock();
-    lock.held().kv().put("report", "done");
-    lock.unlock();
-    lock.unlock();
+      lock.lock();
+      try {
+        lock.held().kv().put("report", "done");
+      } finally {
+        lock.unlock();
+      }
+    } finally {
+      lock.unlock();
+    }
     assertThat(kv.get(KeyRange.prefix("a/")).kvs()).isEmpty();
   }
 
@@ -173,7 +178,11 @@ class DrainLocksTest extends TwoProcesses {
   }
 
   private void assertThatDrainingEndsWithTheReleaseOf(HeldLock held) {
-    process.after(WORK, held::closeAsync);
+    process.after(
+        WORK,
+        () -> {
+          var unused = held.closeAsync();
+        });
 
     assertThat(cluster.time(() -> first.drainLocks(FOREVER))).isBetween(WORK, WORK.plus(MOMENT));
   }

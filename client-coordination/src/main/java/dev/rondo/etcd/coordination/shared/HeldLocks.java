@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,13 +52,14 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
+  private record Attempt(CompletableFuture<?> outcome, CompletableFuture<?> left) {}
+
   private final Map<Object, Entry> locks = new ConcurrentHashMap<>();
 
   /** An index, because every acquisition that times out looks for the locks in its queue. */
   private final Map<KeyRange, Set<Object>> byQueue = new ConcurrentHashMap<>();
 
-  /** Maps the outcome of each running attempt to the end of its clean-up. Guarded by this. */
-  private final Map<CompletableFuture<?>, CompletableFuture<?>> attempts = new LinkedHashMap<>();
+  private final Set<Attempt> attempts = new LinkedHashSet<>(); // guarded by this
 
   private volatile boolean isDraining;
 
@@ -73,8 +74,9 @@ public final class HeldLocks implements AutoCloseable {
   public boolean admit(CompletableFuture<?> outcome, CompletableFuture<?> left) {
     synchronized (this) {
       if (!isDraining) {
-        attempts.put(outcome, left);
-        var unused = outcome.whenComplete((held, failure) -> forget(outcome));
+        var attempt = new Attempt(outcome, left);
+        attempts.add(attempt);
+        var unused = outcome.whenComplete((held, failure) -> forget(attempt));
         return true;
       }
     }
@@ -82,8 +84,8 @@ public final class HeldLocks implements AutoCloseable {
     return false;
   }
 
-  private synchronized void forget(CompletableFuture<?> outcome) {
-    var unused = attempts.remove(outcome);
+  private synchronized void forget(Attempt attempt) {
+    attempts.remove(attempt);
   }
 
   private static void reject(CompletableFuture<?> outcome) {
@@ -106,14 +108,12 @@ public final class HeldLocks implements AutoCloseable {
    */
   public void drain(Scheduler scheduler, String ignored, Duration timeout) {
     long start = scheduler.nanoTime();
-    startDraining()
-        .forEach(
-            (outcome, left) -> {
-              // The attempt also tracks its own clean-up, but may do so on its caller's thread,
-              // after this thread has begun to close the connection.
-              var unused = scheduler.closeWait().track(left);
-              reject(outcome);
-            });
+    for (Attempt attempt : startDraining()) {
+      // The attempt also tracks its own clean-up, but may do so on its caller's thread, after this
+      // thread has begun to close the connection.
+      var unused = scheduler.closeWait().track(attempt.left());
+      reject(attempt.outcome());
+    }
     if (timeout.compareTo(Duration.ZERO) <= 0 || !isAnyAwaited(ignored)) {
       return;
     }
@@ -131,9 +131,9 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  private synchronized Map<CompletableFuture<?>, CompletableFuture<?>> startDraining() {
+  private synchronized List<Attempt> startDraining() {
     isDraining = true;
-    return new LinkedHashMap<>(attempts);
+    return List.copyOf(attempts);
   }
 
   private boolean isAnyAwaited(String ignored) {

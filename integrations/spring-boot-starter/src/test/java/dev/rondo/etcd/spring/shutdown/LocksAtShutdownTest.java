@@ -74,12 +74,18 @@ class LocksAtShutdownTest {
     Runnable nested =
         () -> {
           lock.lock();
-          isLocked.complete(null);
-          mayFinish.join();
-          lock.lock();
-          lock.held().kv().put("report", "done");
-          lock.unlock();
-          lock.unlock();
+          try {
+            isLocked.complete(null);
+            mayFinish.join();
+            lock.lock();
+            try {
+              lock.held().kv().put("report", "done");
+            } finally {
+              lock.unlock();
+            }
+          } finally {
+            lock.unlock();
+          }
         };
     var job = CompletableFuture.runAsync(nested, pool);
     await().until(isLocked::isDone);
