@@ -74,9 +74,11 @@ final class Contender<H extends HeldLock> {
   static <H extends HeldLock> Acquisition<H> start(
       Recipes recipes, QueueRole role, ContenderTimer timer, Function<QueueKey, H> hold) {
     Contender<H> contender = new Contender<>(recipes, role, timer, hold);
-    var unused =
-        contender.outcome.whenComplete((holding, failure) -> contender.trackLeaving(failure));
-    recipes.tasks().execute(contender::run);
+    if (recipes.heldLocks().admit(contender.outcome, contender.left)) {
+      var unused =
+          contender.outcome.whenComplete((holding, failure) -> contender.trackLeaving(failure));
+      recipes.tasks().execute(contender::run);
+    }
     return new Acquisition<>(
         contender.outcome,
         contender.observed,
@@ -327,9 +329,17 @@ final class Contender<H extends HeldLock> {
      * next attempt would otherwise mistake it for another holder's key.
      */
     private void giveUp() {
-      CompletableFuture<Void> removed = new CompletableFuture<>();
-      own.remove(observed, removed);
-      var unused = removed.thenRun(() -> outcome.complete(Optional.empty()));
+      own.remove(observed, left);
+      var unused = left.thenRun(() -> outcome.complete(Optional.empty()));
+    }
+
+    void leave() {
+      stopWaiting();
+      if (isHolding) {
+        left.complete(null);
+      } else if (!own.isRemoved()) {
+        removeAfterPut();
+      }
     }
 
     /**
@@ -337,12 +347,7 @@ final class Contender<H extends HeldLock> {
      * first waits up to one call timeout for the response. Without a response, the put could be
      * applied at any later time, so the client would have to keep looking for the key.
      */
-    void leave() {
-      stopWaiting();
-      if (isHolding || own.isRemoved()) {
-        left.complete(null);
-        return;
-      }
+    private void removeAfterPut() {
       Timer limit = recipes.tasks().after(recipes.kv().settings().timeout(), calls::cancel);
       var unused =
           join.latestPut()

@@ -385,8 +385,9 @@ public final class Election {
    * executor.
    *
    * <p>The listener can skip short-lived leaders or values if etcd compacts changes before the
-   * client has received them, for example because the listener is very slow. The listener still
-   * receives the latest leader.
+   * client has received them, for example because the listener is very slow, or if the client's
+   * watch loses events. The listener still receives the latest leader, because the client also
+   * reads the leader every 10 s.
    *
    * @return a subscription; close it to stop observing
    */

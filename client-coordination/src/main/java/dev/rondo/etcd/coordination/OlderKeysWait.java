@@ -113,10 +113,10 @@ final class OlderKeysWait {
     return awaited.stream().findFirst();
   }
 
+  /** Leaves a read in flight alone, because cancelling a transaction crashes some etcd versions. */
   void stop() {
     isStopped = true;
     recheck.stop();
-    rereads.cancel();
     watches.close();
   }
 }

@@ -8,12 +8,15 @@
  * <ul>
  *   <li>{@code Contender} is one attempt to acquire a lock. It joins the queue and waits for its
  *       turn, within the time limits of its {@code ContenderTimer}.
+ *   <li>{@code QueueJoin} puts the contender's key, {@code PlaceReader} reads which keys are older,
+ *       and {@code OlderKeysWait} waits for their deletion.
+ *   <li>{@code recheck.QueueRecheck} bounds every wait, in case a watch loses an event.
  *   <li>{@code QueueRole} defines the key format, and which older keys a contender has to wait for.
  *   <li>{@code mirror.QueueMirror} lets many contenders of one client wait on a single watch.
  *   <li>{@code QueueKey} detects the loss of a contender's key, and makes sure that the key is
  *       deleted in the end.
- *   <li>{@code LeftoverKeys} finds keys that a restore has brought back, or that a copy of the
- *       process has created.
+ *   <li>{@code LeftoverKeys} finds keys that a restore or a late put has brought back, or that a
+ *       copy of the process has created.
  *   <li>{@code holder.LossNotifier} gives a holder time to stop before the client deletes the key
  *       of a lost lock.
  *   <li>{@code Delivery} passes a result to the application, or releases the result if the

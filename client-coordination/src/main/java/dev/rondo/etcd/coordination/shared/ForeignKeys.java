@@ -50,7 +50,7 @@ public final class ForeignKeys {
     if (isFirstWarning(keys)) {
       log.warn(
           "the {} at {} shares its prefix with other keys, which slow it down and block etcdctl"
-              + " and Go clients. Choose a name that has no other keys under it, for example a"
+              + " and Go clients. Rondo does not wait for those keys, so if they belong to another library's lock or election, both can be held at once. Choose a name that has no other keys under it, for example a"
               + " name that begins with locks/",
           operation,
           keys);

@@ -195,7 +195,12 @@ class LocksThroughProxyTest {
       assertThat(events.delivered()).isPositive();
       leader.close();
 
-      member.kv().put(name + "-group/worker", "");
+      member
+          .kv()
+          .put(
+              name + "-group/worker",
+              "",
+              put -> put.lease(member.leases().grant(PATIENCE.multipliedBy(10)).id()));
       await().until(() -> group.members().size() == 1);
       member.kv().put(name + "-services/orders/one", "address");
       await().until(() -> directory.instances("orders").size() == 1);
