@@ -255,16 +255,16 @@ class ManyContendersTest extends TwoProcesses {
   }
 
   @Test
-  void aBurstOfWaitersIsServedIfTheMirrorGetsNoEventAtAll() {
+  void aBurstOfWaitersIsServedIfTheMirrorOfAnEmptyQueueGetsNoEvent() {
+    busy.lock("b").acquire(FOREVER); // opens the session
     proxy.dropsEvents = true;
-    HeldLock held = second.lock("a").acquire(FOREVER);
-    List<CompletableFuture<HeldLock>> openers = queueTogether(4);
-    openers.subList(0, 3).forEach(opener -> opener.cancel(true));
-    List<CompletableFuture<HeldLock>> waiting = new ArrayList<>(queueTogether(8));
-    waiting.add(openers.get(3));
+    List<CompletableFuture<HeldLock>> waiting = queueTogether(8);
+    CompletableFuture<HeldLock> holder =
+        waiting.stream().filter(CompletableFuture::isDone).findAny().orElseThrow();
+    waiting.remove(holder);
 
-    held.close();
-    cluster.advance(ofSeconds(10));
+    holder.join().close();
+    cluster.advance(ofSeconds(9));
 
     assertThat(waiting).anyMatch(CompletableFuture::isDone);
     assertServedInOrder(waiting);

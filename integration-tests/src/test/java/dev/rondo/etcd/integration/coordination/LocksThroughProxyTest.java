@@ -221,7 +221,7 @@ class LocksThroughProxyTest {
   }
 
   @Test
-  void waitersAndObserversOfTheBridgeGetTheirEvents() {
+  void waitersAndObserversOfTheBridgeGetTheirEvents() throws Exception {
     HeldLock held = lock(member.client(), 1).acquire(PATIENCE);
     Bytes holder = member.kv().get(queue()).kvs().get(0).key();
     leaveEndedWatchOn(KeyRange.key(holder));
@@ -232,7 +232,7 @@ class LocksThroughProxyTest {
       awaitQueueOf(2);
       awaitWatchOfQueue();
       held.close();
-      var leader = elected.join().getLeader();
+      var leader = elected.get(PATIENCE.toMillis(), MILLISECONDS).getLeader();
       assertThat(events.delivered()).isOne();
 
       var leaders = Recorder.observing(bridge.getElectionClient(), election);
