@@ -68,8 +68,14 @@ final class ConnectAttempt {
   enum ConnectGoal {
     /** Opens a connection that replaces all of the endpoint's connections. Tries all addresses. */
     SOLE_CONNECTION,
-    /** Looks for an additional member. Tries only the next address in the rotation. */
+    /** Looks for an additional member. Tries only the most promising address. */
     FURTHER_MEMBER,
+    /**
+     * Looks for an additional member after the most promising address has failed. Tries the next
+     * address in the rotation, even if that address is connected, because it may be a load
+     * balancer.
+     */
+    NEXT_ADDRESS,
     /** Looks for an additional member, but only if the host has an address that was never tried. */
     NEW_ADDRESS
   }
@@ -126,7 +132,7 @@ final class ConnectAttempt {
   private static @Nullable Duration fallbackDelay(EndpointPool pool, ConnectGoal goal) {
     return switch (goal) {
       case SOLE_CONNECTION -> AttemptLookup.FALLBACK_DELAY;
-      case FURTHER_MEMBER ->
+      case FURTHER_MEMBER, NEXT_ADDRESS ->
           pool.confirmedMembers().isEmpty()
               ? AttemptLookup.FALLBACK_DELAY
               : KnownHost.FAILING_AFTER;
@@ -175,8 +181,11 @@ final class ConnectAttempt {
     rotation.update(addresses);
     if (goal == ConnectGoal.SOLE_CONNECTION) {
       untried.addAll(addresses.stream().filter(address -> !isInProgress(address)).toList());
-    } else if (tried.isEmpty() && (goal == ConnectGoal.FURTHER_MEMBER || rotation.hasUntried())) {
-      untried.add(rotation.next());
+    } else if (tried.isEmpty() && (goal != ConnectGoal.NEW_ADDRESS || rotation.hasUntried())) {
+      untried.add(
+          goal == ConnectGoal.FURTHER_MEMBER
+              ? rotation.mostPromising(context::isConnectedTo)
+              : rotation.next());
     }
     if (addresses.size() > 1) {
       repeats = 0;
@@ -242,6 +251,9 @@ final class ConnectAttempt {
     cancel(NOT_NEEDED);
     if (goal == ConnectGoal.SOLE_CONNECTION) {
       pool.addresses().tried(attempt.address());
+    }
+    if (report != null) {
+      pool.addresses().reached(attempt.address(), report.memberId());
     }
     owner.connected(made, report);
     if (usesLastKnownAddresses()) {

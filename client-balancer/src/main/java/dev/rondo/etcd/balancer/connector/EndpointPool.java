@@ -402,7 +402,10 @@ public final class EndpointPool implements SearchedEndpoint {
 
   @Override
   public void tryAnother(boolean isForNewAddress, Runnable then) {
-    ConnectGoal goal = isForNewAddress ? ConnectGoal.NEW_ADDRESS : ConnectGoal.FURTHER_MEMBER;
+    tryAnother(isForNewAddress ? ConnectGoal.NEW_ADDRESS : ConnectGoal.FURTHER_MEMBER, then);
+  }
+
+  private void tryAnother(ConnectGoal goal, Runnable then) {
     FurtherAttempt further = new FurtherAttempt(goal, then);
     attempts.add(further);
     further.attempt.start();
@@ -412,10 +415,15 @@ public final class EndpointPool implements SearchedEndpoint {
   private final class FurtherAttempt implements ConnectAttempt.Owner {
     private final ConnectAttempt attempt;
     private final Runnable then;
+    private final boolean hasFallback; // whether another address is tried if this attempt fails
 
     FurtherAttempt(ConnectGoal goal, Runnable then) {
       this.attempt = new ConnectAttempt(EndpointPool.this, goal, this, 1);
       this.then = then;
+      this.hasFallback =
+          goal == ConnectGoal.FURTHER_MEMBER
+              && !addresses.hasOneAddress()
+              && !addresses.hasUntried();
     }
 
     @Override
@@ -437,7 +445,12 @@ public final class EndpointPool implements SearchedEndpoint {
 
     @Override
     public void failed(ConnectFailure why) {
-      ended();
+      if (hasFallback) {
+        attempts.remove(this);
+        tryAnother(ConnectGoal.NEXT_ADDRESS, then);
+      } else {
+        ended();
+      }
       if (!why.equals(ConnectAttempt.NOTHING_TO_TRY)) {
         searchFailure = why;
       }

@@ -1,10 +1,15 @@
 package dev.rondo.etcd.balancer.search;
 
 import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rotates through the IP addresses of one host name, preferring addresses that have not been tried
@@ -12,6 +17,7 @@ import java.util.Set;
  */
 public final class AddressRotation {
   private final Set<SocketAddress> tried = new LinkedHashSet<>(); // least recently tried first
+  private final Map<SocketAddress, Long> memberIds = new HashMap<>(); // last reached there
   private List<SocketAddress> addresses = List.of();
 
   /**
@@ -21,6 +27,7 @@ public final class AddressRotation {
   public void update(List<SocketAddress> found) {
     addresses = found;
     tried.retainAll(Set.copyOf(found));
+    memberIds.keySet().retainAll(tried);
   }
 
   public boolean hasOneAddress() {
@@ -36,6 +43,32 @@ public final class AddressRotation {
     SocketAddress next = untried().orElseGet(() -> tried.iterator().next());
     tried(next);
     return next;
+  }
+
+  /**
+   * Like {@link #next}, but once all addresses have been tried, returns the address that is most
+   * likely to lead to a member that is not connected.
+   *
+   * @param isConnected tests a member ID
+   */
+  public SocketAddress mostPromising(LongPredicate isConnected) {
+    SocketAddress next =
+        untried()
+            .or(() -> first(id -> id != null && !isConnected.test(id)))
+            .or(() -> first(id -> id == null))
+            .orElseGet(() -> tried.iterator().next());
+    tried(next);
+    return next;
+  }
+
+  /** Returns the least recently tried address whose last member ID, or null for none, matches. */
+  private Optional<SocketAddress> first(Predicate<@Nullable Long> memberId) {
+    return tried.stream().filter(address -> memberId.test(memberIds.get(address))).findFirst();
+  }
+
+  /** Records which member an address has led to. */
+  public void reached(SocketAddress address, long memberId) {
+    memberIds.put(address, memberId);
   }
 
   /** Records that an address was tried. */
