@@ -114,8 +114,10 @@ public final class DnsClient implements AutoCloseable {
     try {
       return await(resolver -> resolver.resolveAll(host), MAX_DURATION.toNanos());
     } catch (UnknownHostException e) {
-      boolean isEmptyAnswer = e.getCause() == null && errorResponses.count() == errorsBefore;
-      throw isEmptyAnswer ? new EmptyAnswerException(host) : e;
+      if (errorResponses.count() != errorsBefore) {
+        throw new ErrorResponseException(host, errorResponses.latest());
+      }
+      throw e.getCause() == null ? new EmptyAnswerException(host) : e;
     } catch (DnsException e) {
       var unknown = new UnknownHostException(host + ": " + e.getMessage());
       unknown.initCause(e);

@@ -9,13 +9,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the responses in which a DNS server reports an error, such as REFUSED or SERVFAIL. Netty
- * throws the same exception for most of these errors as for an empty answer, so only this count
- * tells them apart. The count covers all names, because search domains and aliases change the name
+ * Counts the responses in which a DNS server reports an error, such as REFUSED or SERVFAIL. Netty's
+ * exception does not show them reliably: it is the same for most of these errors as for an empty
+ * answer, and with search domains it describes only the last name that was tried, which usually
+ * does not exist. The count covers all names, because search domains and aliases change the name
  * during a lookup. Thread-safe.
  */
 final class ErrorResponseCounter implements DnsQueryLifecycleObserver {
   private final AtomicLong count = new AtomicLong();
+  private volatile DnsResponseCode latest = DnsResponseCode.NOERROR;
+
+  DnsResponseCode latest() {
+    return latest;
+  }
 
   long count() {
     return count.get();
@@ -23,6 +29,7 @@ final class ErrorResponseCounter implements DnsQueryLifecycleObserver {
 
   @Override
   public DnsQueryLifecycleObserver queryNoAnswer(DnsResponseCode code) {
+    latest = code;
     count.incrementAndGet();
     return this;
   }

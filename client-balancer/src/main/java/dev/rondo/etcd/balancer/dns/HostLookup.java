@@ -61,8 +61,8 @@ public final class HostLookup {
   /** Describes in a few words how DNS has failed. The text is the same for similar failures. */
   static String dnsFailure(UnknownHostException failure) {
     for (Throwable dns : failure.getSuppressed()) {
-      if (dns.getCause() instanceof DnsErrorCauseException error) {
-        return "the DNS server answered " + error.getCode();
+      if (dns instanceof ErrorResponseException error) {
+        return error.reason();
       } else if (dns.getCause() instanceof DnsException || DnsNameResolver.isTimeoutError(dns)) {
         return "no answer";
       }
