@@ -18,7 +18,7 @@ import java.util.function.Function;
  * interval if that is shorter. The client uses the advertised client URLs of all voting members
  * that have started, provided that the URLs have the connection's scheme. If there are no such
  * URLs, or if the list cannot be read, the endpoints do not change. The client rejects a member
- * list that comes from another cluster.
+ * list that comes from another cluster. It skips an invalid URL, and logs a warning.
  *
  * <p>While no endpoint from the member list is connected, the client also uses the endpoints that
  * the connection was built with. It removes them once an endpoint from the member list is
@@ -91,7 +91,8 @@ public final class MemberSync {
      * at other addresses, for example through NAT.
      *
      * @param mapping takes an advertised URL, and returns the URL to use, or empty to ignore that
-     *     URL. It is called on the connection's executor, and must not block.
+     *     URL. It is called on the connection's executor, and must not block. If it throws, the
+     *     client logs a warning and ignores that URL.
      */
     public Builder mapping(Function<String, Optional<String>> mapping) {
       this.mapping = requireNonNull(mapping, "mapping");

@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
@@ -36,6 +37,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how a connection follows the member list, including lists that real clusters rarely return.
@@ -50,6 +54,8 @@ class FollowMembersTest {
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   private final ScriptedServer seed = answering();
   private final ScriptedServer other = answering();
+
+  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @AfterEach
   void close() {
@@ -140,6 +146,34 @@ class FollowMembersTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"http://127.0.0.1:400200", "http://me:secret@127.0.0.1:1", "http://unmapped:1"})
+  void skipsAnInvalidUrlWithOneWarningAndUsesTheOtherUrls(String invalid) {
+    list(seed, CLUSTER, member(invalid, other.endpoint()));
+    list(other, CLUSTER, member(invalid, other.endpoint()));
+    MemberSync sync =
+        MemberSync.builder()
+            .interval(Duration.ofSeconds(1))
+            .mapping(
+                url -> {
+                  if (url.contains("unmapped")) {
+                    throw new IllegalStateException("no way to " + url);
+                  }
+                  return Optional.of(url);
+                })
+            .build();
+    try (Connection connection = builder(sync).build()) {
+      awaitEndpoints(connection, other.endpoint());
+      await().until(() -> asked(other) > 1);
+
+      assertThat(log.text())
+          .containsOnlyOnce("ignoring an advertised URL of a member")
+          .contains(invalid.replace("me:secret", "***"))
+          .doesNotContain("secret");
+    }
+  }
+
   @Test
   void reportsAndIgnoresAMemberListWithoutAUsableUrl() {
     list(seed, CLUSTER, member("https://192.0.2.3:2379"));
@@ -152,6 +186,7 @@ class FollowMembersTest {
           .asString()
           .contains("has a URL that can be used with http")
           .contains("https://192.0.2.3:2379");
+      assertThat(log.text()).containsOnlyOnce("ignoring the member list");
       get(connection);
     }
   }
@@ -166,6 +201,7 @@ class FollowMembersTest {
 
       assertThat(endpoints(connection)).containsExactly(seed.endpoint());
       assertThat(failures()).singleElement().asString().contains("not for you");
+      assertThat(log.text()).containsOnlyOnce("ignoring the member list");
       get(connection);
     }
   }
@@ -287,8 +323,9 @@ class FollowMembersTest {
                 })
             .build();
     try (Connection connection = builder(broken).build()) {
-      await().until(() -> failures().equals(List.of("no way to http://10.0.0.1:2379")));
+      await().until(() -> !failures().isEmpty());
 
+      assertThat(failures()).singleElement().asString().contains("no way to http://10.0.0.1:2379");
       assertThat(endpoints(connection)).containsExactly(seed.endpoint());
       get(connection);
     }

@@ -242,7 +242,7 @@ public final class Discovery {
       return;
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof MemberLookup.MemberListMismatchException) {
+    if (MemberLookup.isLasting(cause)) {
       ignoreMemberList(MemberLookup.reason(cause));
     } else {
       reportFailure(MEMBER_LIST, MemberLookup.reason(cause));

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.discovery;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.internal.UrlText;
 import dev.rondo.etcd.api.internal.units.SizeText;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -12,8 +13,10 @@ import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -32,6 +35,7 @@ final class MemberLookup {
   private final Endpoint.Scheme scheme;
   private final BooleanSupplier mayBeLocal;
   private final KnownCluster cluster;
+  private volatile List<String> reported = List.of(); // the problems of the previous list
   private volatile boolean isIdRequired; // once a list had a cluster ID; etcd's proxy may omit it
 
   /**
@@ -52,20 +56,6 @@ final class MemberLookup {
     this.cluster = cluster;
   }
 
-  /** Thrown if the member list comes from a different cluster than the one that the client uses. */
-  static final class MemberListMismatchException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    private MemberListMismatchException(long expected, long seen) {
-      super(
-          "a member of another cluster answered (cluster ID "
-              + Long.toHexString(seen)
-              + " instead of "
-              + Long.toHexString(expected)
-              + "); check where the endpoints lead");
-    }
-  }
-
   /** Requests the member list. Cancelling the future cancels the call. */
   CompletableFuture<MemberListResponse> fetch(Calls calls) {
     return calls
@@ -75,6 +65,13 @@ final class MemberLookup {
             Rpcs.Cluster.LIST.limitedTo(ProbeLimits.MAX_RESPONSE_BYTES),
             Rpcs.Cluster.LINEARIZABLE_LIST_REQUEST,
             answer -> answer);
+  }
+
+  /** Returns whether a lookup will probably keep failing like this until somebody intervenes. */
+  static boolean isLasting(@Nullable Throwable failure) {
+    return failure instanceof EtcdException known
+        ? known.code() == Code.PERMISSION_DENIED || known.code() == Code.RESPONSE_TOO_LARGE
+        : !(failure instanceof CancellationException);
   }
 
   /**
@@ -92,7 +89,7 @@ final class MemberLookup {
 
   /**
    * Returns the usable endpoints of the voting members that have been started. The list is never
-   * empty.
+   * empty. A URL that cannot be mapped or parsed is skipped, with a warning.
    *
    * @throws RuntimeException if there is no usable endpoint, or if the response is from another
    *     cluster
@@ -101,28 +98,58 @@ final class MemberLookup {
     long seen = answer.getHeader().getClusterId();
     long known = cluster.id();
     if (known != 0 && seen != known && (seen != 0 || isIdRequired)) {
-      throw new MemberListMismatchException(known, seen);
+      throw new IllegalStateException(
+          "a member of another cluster answered (cluster ID "
+              + Long.toHexString(seen)
+              + " instead of "
+              + Long.toHexString(known)
+              + "); check where the endpoints lead");
     }
+    List<String> problems = new ArrayList<>();
     List<Endpoint> endpoints =
         answer.getMembersList().stream()
             .filter(member -> !member.getIsLearner() && !member.getName().isEmpty())
             .map(Member::getClientURLsList)
             .flatMap(List::stream)
-            .map(this::endpoint)
+            .map(url -> endpointUnlessInvalid(url, problems))
             .flatMap(Optional::stream)
             .distinct()
             .toList();
+    for (String problem : problems) {
+      if (!reported.contains(problem)) {
+        log.warn(
+            "ignoring an advertised URL of a member: {}. Check the member's"
+                + " --advertise-client-urls, or MemberSync.Builder.mapping(...)",
+            problem);
+      }
+    }
+    reported = problems;
     if (endpoints.isEmpty()) {
       throw new IllegalStateException(
           "no started voting member has a URL that can be used with "
               + scheme
               + "; the members advertise "
-              + answer.getMembersList().stream().map(Member::getClientURLsList).toList()
+              + answer.getMembersList().stream()
+                  .flatMap(member -> member.getClientURLsList().stream())
+                  .map(UrlText::quoted)
+                  .toList()
+              + (problems.isEmpty() ? "" : " (" + problems.get(0) + ")")
               + ". Check their --advertise-client-urls, or MemberSync.Builder.mapping(...)");
     }
     cluster.listed(seen);
     isIdRequired = seen != 0;
     return endpoints;
+  }
+
+  private Optional<Endpoint> endpointUnlessInvalid(String advertised, List<String> problems) {
+    try {
+      return endpoint(advertised);
+    } catch (RuntimeException e) {
+      // The mapping's exception may repeat a password that is part of the URL.
+      String reason = advertised.contains("@") ? "it contains user info" : e.toString();
+      problems.add(UrlText.quoted(advertised) + " cannot be used: " + reason);
+      return Optional.empty();
+    }
   }
 
   private Optional<Endpoint> endpoint(String advertised) {
