@@ -41,6 +41,10 @@ final class WatchManager implements AutoCloseable {
   private static final Set<Code> SIZE_FAILURES =
       Set.of(Code.RESPONSE_TOO_LARGE, Code.REQUEST_TOO_LARGE, Code.RESOURCE_EXHAUSTED);
 
+  private static final String PROXY_ADVICE =
+      ". If the endpoint is an etcd grpc-proxy, the proxy may be using another client's expired"
+          + " token; restart the proxy";
+
   private final Calls calls;
   private final TaskLoop tasks;
   private final WatchRegistry watches; // changed only by tasks of the TaskLoop
@@ -207,8 +211,10 @@ final class WatchManager implements AutoCloseable {
    *     decides when they move. Otherwise they move now, because the stream may be stuck.
    */
   void creationsTimedOut(WatchStream stream, List<ResumableWatch> late, boolean isAlive) {
+    String advice = calls.hasCredentials() ? PROXY_ADVICE : "";
     EtcdException failure =
-        stream.failure(Code.DEADLINE_EXCEEDED, "the member did not create the watch in time");
+        stream.failure(
+            Code.DEADLINE_EXCEEDED, "the member did not create the watch in time" + advice);
     oversizedMessages.isolate(late);
     if (isAlive) {
       avoid(stream);
