@@ -6,12 +6,14 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
+import dev.rondo.etcd.cluster.internal.MemberPromotion;
 import dev.rondo.etcd.cluster.internal.MemberUpdates;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The asynchronous form of {@link ClusterClient}: lists and changes the members of an etcd cluster,
@@ -38,9 +41,11 @@ import java.util.function.Consumer;
  */
 public class AsyncClusterClient {
   private final Calls calls;
+  private final Supplier<Connection> connector; // opens a separate connection
 
-  AsyncClusterClient(Calls calls) {
+  AsyncClusterClient(Calls calls, Supplier<Connection> connector) {
     this.calls = calls;
+    this.connector = connector;
   }
 
   /**
@@ -59,7 +64,7 @@ public class AsyncClusterClient {
    */
   public AsyncClusterClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
-    return new AsyncClusterClient(calls.with(settings));
+    return new AsyncClusterClient(calls.with(settings), connector);
   }
 
   /** Checks whether the cluster has a quorum. See {@link ClusterClient#checkQuorum}. */
@@ -115,11 +120,10 @@ public class AsyncClusterClient {
   }
 
   /** Fails with {@code rejection}, which also names the learners if the members can be listed. */
-  private static CompletableFuture<MemberAdded> failWithLearners(
-      Calls calls, EtcdException rejection) {
+  private CompletableFuture<MemberAdded> failWithLearners(Calls calls, EtcdException rejection) {
     return Operations.chain(
         rejection.operation(),
-        new AsyncClusterClient(calls.background()).list(),
+        new AsyncClusterClient(calls.background(), connector).list(),
         (members, failure) -> {
           throw members == null ? rejection : MembershipErrors.withLearners(rejection, members);
         });
@@ -157,7 +161,7 @@ public class AsyncClusterClient {
                   StatusRequest.getDefaultInstance(),
                   status -> List.of(status.getVersion())),
               (versions, failure) ->
-                  new AsyncClusterClient(deadline.calls())
+                  new AsyncClusterClient(deadline.calls(), connector)
                       .promote(member, versions == null ? List.of() : versions));
         });
   }
@@ -169,8 +173,9 @@ public class AsyncClusterClient {
    *     warn that an upgrade to 3.6 would lose the promotion.
    */
   CompletableFuture<List<Member>> promote(MemberId member, List<String> versions) {
-    return MemberChanges.call(
+    return MemberPromotion.call(
         calls,
+        connector,
         Rpcs.Cluster.PROMOTE,
         MemberPromoteRequest.newBuilder().setID(checked(member)).build(),
         answer -> {

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.cluster.internal.SeparateConnections;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -56,14 +57,14 @@ public class ClusterClient {
    * Creates a client.
    *
    * @param endpoints returns the connection's current endpoints
-   * @param connector opens a separate connection to the same endpoints, for {@link #replace} and
-   *     {@link #promoteWhenInSync}
+   * @param connector opens a separate connection to the same endpoints, for promotions and {@link
+   *     #replace}
    */
   ClusterClient(Calls calls, Supplier<List<Endpoint>> endpoints, Supplier<Connection> connector) {
     this.calls = calls;
     this.endpoints = endpoints;
     this.connector = connector;
-    this.direct = new AsyncClusterClient(calls);
+    this.direct = new AsyncClusterClient(calls, connector);
   }
 
   /**
@@ -74,7 +75,7 @@ public class ClusterClient {
     return new ClusterClient(
         Calls.over(connection),
         () -> endpoints(connection),
-        () -> MemberConnection.openSeparate(connection));
+        () -> SeparateConnections.open(connection));
   }
 
   private static List<Endpoint> endpoints(Connection connection) {
@@ -115,7 +116,7 @@ public class ClusterClient {
    * minutes and exist only in blocking form.
    */
   public AsyncClusterClient async() {
-    return new AsyncClusterClient(calls.async());
+    return new AsyncClusterClient(calls.async(), connector);
   }
 
   /**
@@ -203,6 +204,12 @@ public class ClusterClient {
    * <p>Fails with {@code LEARNER_NOT_READY} if the learner has not caught up yet, with {@code
    * MEMBER_NOT_LEARNER} if the member is already a voting member, and with {@code MEMBER_NOT_FOUND}
    * if the cluster has no member with this ID.
+   *
+   * <p>If authentication is enabled, etcd before 3.5.28 and 3.6.6 accepts a promotion only at the
+   * leader. If the leader is not connected, the client connects to the leader's {@linkplain
+   * Member#clientUrls() client URLs} for this call. If the client cannot reach the leader, the call
+   * fails with {@code FAILED_PRECONDITION}, and so do {@link #promoteWhenInSync} and {@link
+   * #replace}.
    *
    * <p>On etcd 3.5.1 to 3.5.19, this method logs a warning, because the member would be listed as a
    * learner again after a direct upgrade from those versions to 3.6 (etcd issue 19557).

@@ -1,10 +1,8 @@
 package dev.rondo.etcd.cluster;
 
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.cluster.internal.SeparateConnections;
 import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
@@ -15,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +20,7 @@ import org.jspecify.annotations.Nullable;
  * endpoints are the application's endpoints plus the client URLs that the members advertise, so it
  * also reaches members that the application does not use, such as a new learner. Not thread-safe.
  *
- * <p>An advertised URL, such as {@code http://localhost:2379}, might lead to a different etcd
- * cluster on this client's network. If the connection started with the advertised URLs, they could
- * outnumber the application's endpoints, and the connection would adopt the wrong cluster ID. So
- * the advertised URLs are added only after the connection has learnt its cluster ID from the
- * application's endpoints.
+ * @see SeparateConnections
  */
 final class MemberConnection implements AutoCloseable {
   /**
@@ -36,9 +28,6 @@ final class MemberConnection implements AutoCloseable {
    * for a new connection to become ready.
    */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
-
-  /** Matches a host name or an IP address. */
-  private static final Pattern HOST = Pattern.compile("\\w[\\w.-]*|.*:.*");
 
   private final Supplier<Connection> connector;
   private final MembershipHistory history;
@@ -57,36 +46,8 @@ final class MemberConnection implements AutoCloseable {
   }
 
   /**
-   * Opens a separate connection with the settings and endpoints of {@code client}. Endpoints that
-   * are known to lead to a different cluster are left out, unless that would leave none.
-   */
-  static Connection openSeparate(Connection client) {
-    List<EndpointStatus> all = client.endpoints();
-    List<EndpointStatus> own = all.stream().filter(each -> !isOfAnotherCluster(each)).toList();
-    return client.connectTo(
-        texts((own.isEmpty() ? all : own).stream().map(EndpointStatus::endpoint)));
-  }
-
-  /**
-   * Returns the endpoints without {@code http://}. That scheme would allow credentials in
-   * plaintext, which only the application may choose. Hosts that cannot exist are left out, because
-   * they are invalid without a scheme.
-   */
-  private static List<String> texts(Stream<Endpoint> endpoints) {
-    return endpoints
-        .filter(
-            each -> each.scheme() != Endpoint.Scheme.HTTP || HOST.matcher(each.host()).matches())
-        .map(each -> each.toString().replaceFirst("^http://", ""))
-        .toList();
-  }
-
-  private static boolean isOfAnotherCluster(EndpointStatus status) {
-    return status.lastFailure().filter(why -> why.code() == Code.CLUSTER_ID_MISMATCH).isPresent();
-  }
-
-  /**
    * Returns the connection, after opening it if necessary and adding the client URLs of {@code
-   * members} to its endpoints. URLs whose scheme differs from the connection's scheme are skipped.
+   * members} to its endpoints.
    */
   Connection including(List<Member> members) {
     if (connection == null) {
@@ -96,14 +57,8 @@ final class MemberConnection implements AutoCloseable {
       connection.awaitReady(RESPONSE_TIMEOUT);
       hasChosenCluster = true;
     }
-    List<Endpoint> known = connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
-    Stream<Endpoint> advertised =
-        members.stream().map(Member::clientUrls).flatMap(List::stream).map(Endpoint::parse);
-    connection.replaceEndpoints(
-        texts(
-            Stream.concat(known.stream(), advertised)
-                .filter(endpoint -> endpoint.scheme() == known.get(0).scheme())
-                .distinct()));
+    SeparateConnections.include(
+        connection, members.stream().map(Member::clientUrls).flatMap(List::stream).toList());
     return connection;
   }
 

@@ -43,6 +43,7 @@ final class MembershipChange implements AutoCloseable {
    */
   private static final Duration START_WAIT = Duration.ofSeconds(5);
 
+  private final Calls calls;
   private final Scheduler scheduler;
   private final MembershipHistory history;
   private final MemberConnection connection;
@@ -66,6 +67,7 @@ final class MembershipChange implements AutoCloseable {
       Supplier<Connection> connector,
       Consumer<? super MembershipEvent> listener) {
     this.cluster = cluster;
+    this.calls = calls;
     this.scheduler = calls.scheduler();
     this.history = MembershipHistory.of(calls);
     this.connection = new MemberConnection(connector, history);
@@ -242,10 +244,15 @@ final class MembershipChange implements AutoCloseable {
     notify(
         new MembershipEvent.CatchingUp(learner, own.raftAppliedIndex(), statuses.committedIndex()));
     statuses.requireQuorum(PROMOTE, member -> isVoter(member) || member.equals(learner));
+    // With authentication, the promotion may have to go to the leader. Use the separate connection
+    // that is already open, instead of letting each try open another.
+    boolean lacksLeader =
+        calls.hasCredentials() && calls.memberWithId(statuses.leader().value()).isEmpty();
+    ClusterClient promoter = lacksLeader ? cluster.on(connection.including(members)) : cluster;
     steps.take(
         StepKind.PROMOTE,
         () -> {
-          List<Member> after = cluster.promote(learner.id(), statuses.versions());
+          List<Member> after = promoter.promote(learner.id(), statuses.versions());
           history.addProvenVoter(learner.id());
           return after;
         },
@@ -324,7 +331,8 @@ final class MembershipChange implements AutoCloseable {
     return switch (failure.code().category()) {
       case RETRY_LATER -> true;
       // Other conflicts mean that a concurrent call has already changed the member list.
-      case CONFLICT -> failure.code() != Code.TOO_MANY_LEARNERS;
+      case CONFLICT ->
+          failure.code() != Code.TOO_MANY_LEARNERS && failure.code() != Code.FAILED_PRECONDITION;
       case CANCELLED -> false;
       default -> failure.outcome() == WriteOutcome.UNKNOWN;
     };

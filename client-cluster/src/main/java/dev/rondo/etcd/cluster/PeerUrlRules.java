@@ -1,8 +1,11 @@
 package dev.rondo.etcd.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.rondo.etcd.api.internal.UrlText;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLEncoder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,17 +22,24 @@ final class PeerUrlRules {
 
   private static final Pattern PLAIN_ZONE_SEPARATOR = Pattern.compile("^(\\[[^%]+)%(?!25[^]])");
 
+  private static final Pattern SPECIAL_CHARACTER =
+      Pattern.compile("[^\\w.~:/?@!$&'()*+,;=%-]|%(?!\\p{XDigit}{2})");
+
   private PeerUrlRules() {}
 
   /**
-   * Parses a peer URL that etcd has returned. {@link URI} rejects an IPv6 address with a zone ID
-   * such as {@code br-0}, so in that case the brackets around the address are percent-encoded.
+   * Parses a peer URL that etcd has returned. {@link URI} rejects some URLs that etcd accepts, such
+   * as an IPv6 address with the zone ID {@code br-0}. In that case, the brackets and all other
+   * special characters are percent-encoded.
    */
   static URI parse(String url) {
     try {
       return new URI(url);
     } catch (URISyntaxException e) {
-      return URI.create(url.replace("[", "%5B").replace("]", "%5D"));
+      return URI.create(
+          SPECIAL_CHARACTER
+              .matcher(url)
+              .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20")));
     }
   }
 

@@ -147,6 +147,12 @@ public record GrpcCalls(
   }
 
   @Override
+  public boolean sendsToken() {
+    Token token = currentToken();
+    return token != null && !token.isNone();
+  }
+
+  @Override
   public List<AlarmMember> knownAlarms() {
     return context.channel().cluster().alarms();
   }

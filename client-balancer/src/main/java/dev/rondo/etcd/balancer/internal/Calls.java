@@ -265,6 +265,14 @@ public interface Calls {
   }
 
   /**
+   * Returns whether calls currently carry an authentication token. A client with a password has no
+   * token while authentication is disabled.
+   */
+  default boolean sendsToken() {
+    return false;
+  }
+
+  /**
    * Returns the alarms that the members have most recently reported to the connection. Sends no
    * request.
    */

@@ -90,9 +90,14 @@ public final class Token {
     return new Token("", null, 0, scheduler);
   }
 
+  /** Returns whether this is the placeholder for a cluster that has authentication disabled. */
+  public boolean isNone() {
+    return text.isEmpty();
+  }
+
   /** Adds the token to the headers of a call, unless the cluster needs none. */
   public void addTo(Metadata headers) {
-    if (!text.isEmpty()) {
+    if (!isNone()) {
       headers.put(KEY, text);
     }
   }
@@ -218,6 +223,6 @@ public final class Token {
 
   @Override
   public String toString() {
-    return text.isEmpty() ? "no token" : "a token";
+    return isNone() ? "no token" : "a token";
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Wiretap;
@@ -61,6 +62,28 @@ class AdvertisedUrlTest {
 
     assertThat(learner.sent()).isEmpty();
     assertThat(failure).hasMessageContaining("in plaintext to etcd.test:" + learner.port());
+  }
+
+  @Test
+  void aMembershipChangeSkipsAnInvalidUrlOfAMember() {
+    Member.Builder member =
+        Member.newBuilder()
+            .setID(2)
+            .setName("learner")
+            .setIsLearner(true)
+            .addPeerURLs("http://etcd.test:2380?a|b")
+            .addClientURLs("http://etcd.test:400200")
+            .addClientURLs("http://etcd.test:" + learner.port());
+    server.on(
+        ClusterGrpc.getMemberListMethod(),
+        (list, call) -> call.reply(MemberListResponse.newBuilder().addMembers(member).build()));
+
+    await()
+        .until(
+            () -> {
+              assertThat(promoteLearner(server.endpoint())).isInstanceOf(EtcdException.class);
+              return !learner.sent().isEmpty();
+            });
   }
 
   @Test

@@ -1,0 +1,224 @@
+package dev.rondo.etcd.cluster.internal;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberChanges;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.Operations;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
+import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.wire.AuthStatusRequest;
+import dev.rondo.etcd.wire.AuthStatusResponse;
+import dev.rondo.etcd.wire.Member;
+import dev.rondo.etcd.wire.MemberListRequest;
+import dev.rondo.etcd.wire.MemberListResponse;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.StatusResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Promotes one learner without triggering an etcd bug: a follower forwards a promotion to the
+ * leader without the user's identity. If authentication is enabled, the leader rejects it, and the
+ * follower repeats it without a pause for several seconds. On the affected versions, the promotion
+ * is therefore sent to the leader or not at all.
+ */
+public final class MemberPromotion<T> {
+  private static final String OPERATION = Rpcs.Cluster.PROMOTE.operation();
+
+  /** Matches the affected versions: all of 3.4, 3.5 before 3.5.28, and 3.6 before 3.6.6. */
+  private static final Pattern FORWARDS_WITHOUT_USER =
+      Pattern.compile("3\\.(4\\.\\d+|5\\.(1?\\d|2[0-7])|6\\.[0-5])(\\D.*)?");
+
+  /** The longest wait for each step before the promotion, such as connecting to the leader. */
+  private static final Duration MAX_STEP_TIME = Duration.ofSeconds(5);
+
+  private final Calls calls;
+  private final SharedDeadline deadline;
+  private final Supplier<Connection> connector;
+  private final Function<Calls, CompletableFuture<T>> send;
+
+  private MemberPromotion(
+      Calls calls, Supplier<Connection> connector, Function<Calls, CompletableFuture<T>> send) {
+    this.calls = calls;
+    this.deadline = new SharedDeadline(calls, OPERATION);
+    this.connector = connector;
+    this.send = send;
+  }
+
+  /**
+   * Sends {@code request}, which promotes a learner. Fails with {@code FAILED_PRECONDITION} if only
+   * the leader may receive the request, and the client cannot reach the leader.
+   *
+   * @param connector opens one of the {@link SeparateConnections}, if the leader is not connected
+   */
+  public static <Q, R, T> CompletableFuture<T> call(
+      Calls calls,
+      Supplier<Connection> connector,
+      Rpc<Q, R> rpc,
+      Q request,
+      Function<R, T> result) {
+    Function<Calls, CompletableFuture<T>> send =
+        target -> MemberChanges.call(target, rpc, request, result);
+    return calls.hasCredentials()
+        ? calls.observe(OPERATION, steps -> new MemberPromotion<>(steps, connector, send).start())
+        : send.apply(calls);
+  }
+
+  /** Starts the steps, which may complete on either connection's threads. */
+  private CompletableFuture<T> start() {
+    OperationFuture<T> promotion =
+        new OperationFuture<>(
+            OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
+    CompletableFuture<T> steps =
+        Operations.chain(
+            OPERATION,
+            status(calls),
+            (status, failure) ->
+                status != null && FORWARDS_WITHOUT_USER.matcher(status.getVersion()).matches()
+                    ? sendOnAffectedVersion(status)
+                    : send.apply(deadline.calls()));
+    var unused = promotion.step(steps).whenComplete(promotion::end);
+    return promotion;
+  }
+
+  private CompletableFuture<T> sendOnAffectedVersion(StatusResponse status) {
+    if (calls.sendsToken()) {
+      return sendToLeader(status);
+    }
+    // A client certificate does not show whether authentication is enabled.
+    // etcd 3.4 lacks this RPC.
+    return Operations.chain(
+        OPERATION,
+        step(calls)
+            .call(
+                Rpcs.Auth.STATUS,
+                AuthStatusRequest.getDefaultInstance(),
+                AuthStatusResponse::getEnabled),
+        (isEnabled, failure) ->
+            Boolean.TRUE.equals(isEnabled) ? sendToLeader(status) : send.apply(deadline.calls()));
+  }
+
+  private CompletableFuture<T> sendToLeader(StatusResponse status) {
+    long leader = status.getLeader();
+    if (leader == 0) {
+      throw notSent(
+          Code.NO_LEADER, "the cluster has no leader. Try again after the election", null);
+    }
+    if (calls.memberWithId(leader).isPresent()) {
+      return send.apply(deadline.calls().at(MemberId.of(leader)));
+    }
+    return Operations.thenCall(
+        OPERATION,
+        step(calls)
+            .call(
+                Rpcs.Cluster.LOCAL_LIST,
+                MemberListRequest.getDefaultInstance(),
+                MemberListResponse::getMembersList),
+        members ->
+            status.getHeader().getMemberId() == leader && !hasSeveralVoters(members)
+                ? send.apply(deadline.calls()) // a proxy hides the only voter's ID
+                : sendOverSeparateConnection(status, members));
+  }
+
+  private static boolean hasSeveralVoters(List<Member> members) {
+    return members.stream().filter(member -> !member.getIsLearner()).count() > 1;
+  }
+
+  private CompletableFuture<T> sendOverSeparateConnection(
+      StatusResponse status, List<Member> members) {
+    CompletableFuture<Calls> leader = new CompletableFuture<>();
+    CompletableFuture<T> promotion =
+        Operations.chain(
+            OPERATION,
+            leader,
+            (reached, failure) ->
+                reached == null
+                    ? failAsUnreachable(status, failure)
+                    : send.apply(reached.with(deadline.calls().settings())));
+    calls
+        .background()
+        .executor()
+        .execute(
+            () -> {
+              try (Connection separate = connector.get()) {
+                leader.complete(reachLeader(separate, status, members));
+                promotion.handle((result, failure) -> null).join(); // keeps the connection open
+              } catch (RuntimeException | Error e) {
+                leader.completeExceptionally(e);
+              }
+            });
+    return promotion;
+  }
+
+  /** Blocks until the leader has responded, and returns calls that go only to the leader. */
+  private Calls reachLeader(Connection separate, StatusResponse status, List<Member> members) {
+    separate.awaitReady(stepTime());
+    SeparateConnections.include(
+        separate,
+        members.stream()
+            .filter(member -> member.getID() == status.getLeader())
+            .flatMap(member -> member.getClientURLsList().stream())
+            .toList());
+    Calls leader = Calls.over(separate).at(MemberId.of(status.getLeader()));
+    long clusterId = Blocking.await(status(leader)).getHeader().getClusterId();
+    if (clusterId != status.getHeader().getClusterId()) {
+      throw new IllegalStateException("the endpoints now lead to another cluster");
+    }
+    return leader;
+  }
+
+  /** Fails with a temporary error if the leader has changed, and otherwise with advice. */
+  private CompletableFuture<T> failAsUnreachable(StatusResponse before, @Nullable Throwable cause) {
+    return Operations.chain(
+        OPERATION,
+        status(calls),
+        (now, failure) -> {
+          if (failure instanceof EtcdException known && known.code() == Code.CLOSED) {
+            throw known;
+          }
+          if (now == null || now.getLeader() != before.getLeader()) {
+            throw notSent(Code.NOT_LEADER, "the leader may have changed. Try again", cause);
+          }
+          throw notSent(
+              Code.FAILED_PRECONDITION,
+              "with authentication, etcd %s accepts a promotion only at the leader (fixed in 3.5.28"
+                      .formatted(before.getVersion())
+                  + " and 3.6.6), and the client cannot reach the leader, member "
+                  + MemberId.of(before.getLeader())
+                  + ". Add the leader to the client's endpoints, or move the leadership to a member"
+                  + " that the client can reach",
+              cause);
+        });
+  }
+
+  private CompletableFuture<StatusResponse> status(Calls target) {
+    return step(target)
+        .call(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance(), Function.identity());
+  }
+
+  private Calls step(Calls target) {
+    return target.within(stepTime()).background();
+  }
+
+  private Duration stepTime() {
+    return Durations.min(MAX_STEP_TIME, deadline.calls().settings().timeout().dividedBy(2));
+  }
+
+  private static EtcdException notSent(Code code, String reason, @Nullable Throwable cause) {
+    return EtcdException.of(
+        code, WriteOutcome.NOT_APPLIED, OPERATION, "not sent: " + reason, cause);
+  }
+}

@@ -1,0 +1,202 @@
+package dev.rondo.etcd.integration.cluster;
+
+import static dev.rondo.etcd.integration.Guarded.ROOT;
+import static dev.rondo.etcd.integration.Guarded.ROOT_PASSWORD;
+import static dev.rondo.etcd.integration.cluster.Replacements.LAX;
+import static dev.rondo.etcd.integration.cluster.Replacements.id;
+import static dev.rondo.etcd.integration.cluster.Replacements.startServer;
+import static dev.rondo.etcd.integration.cluster.Replacements.starting;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.contentOf;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.cluster.Member;
+import dev.rondo.etcd.cluster.MemberAdded;
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.testing.CertificateFiles;
+import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests promotions by a client whose only endpoint is a follower, on the etcd versions that forward
+ * a promotion without the user's identity.
+ */
+@Timeout(180)
+class PromotionWithAuthTest {
+  private static final String AFFECTED = "3.5.16";
+
+  /** The long election timeout keeps the leader in place if the machine stalls. */
+  private static EtcdClusterBuilder twoVoters(String version) {
+    return EtcdBackend.ofVersion(version)
+        .cluster()
+        .members(2)
+        .electionTimeout(Duration.ofSeconds(3))
+        .flag(LAX);
+  }
+
+  private static ConnectionBuilder<Etcd> atFollower(EtcdCluster cluster) {
+    return Etcd.builder().endpoints(cluster.followers().get(0).endpoint());
+  }
+
+  private static Etcd rootAtFollower(EtcdCluster cluster) {
+    return atFollower(cluster).user(ROOT, ROOT_PASSWORD).build();
+  }
+
+  private static MemberId startLearner(EtcdCluster cluster, Etcd etcd) {
+    MemberAdded added = etcd.cluster().addLearner(URI.create(cluster.newPeerUrl()));
+    cluster.members().forEach(EtcdMember::awaitApplied);
+    startServer(cluster, added.member(), added.members()).awaitReady();
+    return added.member().id();
+  }
+
+  private static <T> T onceInSync(Callable<T> promotion) {
+    return await()
+        .ignoreExceptionsMatching(e -> String.valueOf(e).contains("in sync with leader"))
+        .until(promotion, result -> true);
+  }
+
+  private static void assertNothingWasRejectedBy(EtcdMember leader) {
+    assertThat(contentOf(leader.log().toFile()).lines())
+        .filteredOn(line -> line.contains("failed to promote a member"))
+        .noneMatch(line -> line.contains("user name"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4.23", AFFECTED})
+  void promoteReachesTheLeaderAtItsAdvertisedUrl(String version) {
+    try (Guarded guarded = Guarded.start(twoVoters(version));
+        Etcd etcd = rootAtFollower(guarded.cluster)) {
+      EtcdMember leader = guarded.cluster.leader();
+      MemberId learner = startLearner(guarded.cluster, etcd);
+
+      List<Member> members = onceInSync(() -> etcd.cluster().promote(learner));
+
+      assertThat(members).hasSize(3).noneMatch(Member::isLearner);
+      assertThat(etcd.connection().endpoints()).hasSize(1);
+      assertNothingWasRejectedBy(leader);
+    }
+  }
+
+  @Test
+  void promoteUsesTheClientsTlsSettingsAtTheLeader() {
+    try (Certificates certificates = Certificates.create()) {
+      CertificateFiles root = certificates.client(ROOT);
+      Tls tls =
+          Tls.builder().trust(certificates.ca()).identity(root.certificate(), root.key()).build();
+      try (EtcdCluster cluster =
+              Guarded.unguarded(twoVoters(AFFECTED).tls(certificates).clientAuth());
+          Etcd etcd = atFollower(cluster).tls(tls).build()) {
+        MemberId learner = startLearner(cluster, etcd);
+        etcd.auth().addUser(ROOT, ROOT_PASSWORD);
+        etcd.auth().grantRole(ROOT, "root");
+        etcd.auth().enable();
+
+        List<Member> members = onceInSync(() -> etcd.cluster().async().promote(learner).join());
+
+        assertThat(members).hasSize(3).noneMatch(Member::isLearner);
+      }
+    }
+  }
+
+  @Test
+  void replacePromotesAtTheLeader() {
+    try (Guarded guarded = Guarded.start(twoVoters(AFFECTED));
+        Etcd etcd = rootAtFollower(guarded.cluster)) {
+      EtcdCluster cluster = guarded.cluster;
+      EtcdMember leader = cluster.leader();
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+
+      Member joined = etcd.cluster().replace(id(leader), peerUrl, PATIENCE, starting(cluster));
+
+      assertThat(joined.isLearner()).isFalse();
+      assertNothingWasRejectedBy(leader);
+    }
+  }
+
+  @Test
+  void theBridgePromotesAtTheLeader() {
+    try (Guarded guarded = Guarded.start(twoVoters(AFFECTED));
+        Etcd etcd = rootAtFollower(guarded.cluster);
+        Client client =
+            Client.builder()
+                .endpoints(guarded.cluster.followers().get(0).endpoint())
+                .user(ByteSequence.from(ROOT, UTF_8))
+                .password(ByteSequence.from(ROOT_PASSWORD, UTF_8))
+                .build()) {
+      long learner = startLearner(guarded.cluster, etcd).value();
+
+      var response = onceInSync(() -> client.getClusterClient().promoteMember(learner).join());
+
+      assertThat(response.getMembers()).hasSize(3).noneMatch(member -> member.isLearner());
+    }
+  }
+
+  @Test
+  void promoteWhenInSyncFailsWithAdviceUntilTheLeaderIsReachable() {
+    try (Guarded guarded = Guarded.start(twoVoters(AFFECTED).proxied());
+        Etcd etcd = rootAtFollower(guarded.cluster)) {
+      EtcdMember leader = guarded.cluster.leader();
+      MemberId learner = startLearner(guarded.cluster, etcd);
+      leader.proxy().refuse();
+
+      var failure =
+          catchThrowableOfType(
+              EtcdException.class,
+              () -> etcd.cluster().promoteWhenInSync(learner, PATIENCE, event -> {}));
+
+      assertThat(failure.code()).isEqualTo(Code.FAILED_PRECONDITION);
+      assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+      assertThat(failure).hasMessageContaining("Add the leader to the client's endpoints");
+      leader.proxy().heal();
+      assertThat(etcd.cluster().promoteWhenInSync(learner, PATIENCE, event -> {}).isLearner())
+          .isFalse();
+      assertNothingWasRejectedBy(leader);
+    }
+  }
+
+  @Test
+  void aFixedVersionNeedsNoConnectionToTheLeader() {
+    try (Guarded guarded = Guarded.start(twoVoters("3.6.8").proxied())) {
+      assertPromotesWithoutTheLeader(guarded.cluster);
+    }
+  }
+
+  @Test
+  void aClusterWithoutAuthenticationNeedsNoConnectionToTheLeader() {
+    try (EtcdCluster cluster = twoVoters(AFFECTED).proxied().start()) {
+      assertPromotesWithoutTheLeader(cluster);
+    }
+  }
+
+  private static void assertPromotesWithoutTheLeader(EtcdCluster cluster) {
+    try (Etcd etcd = rootAtFollower(cluster)) {
+      MemberId learner = startLearner(cluster, etcd);
+      cluster.leader().proxy().refuse();
+
+      assertThat(onceInSync(() -> etcd.cluster().promote(learner))).noneMatch(Member::isLearner);
+    }
+  }
+}
