@@ -386,8 +386,8 @@ public final class Election {
    *
    * <p>The listener can skip short-lived leaders or values if etcd compacts changes before the
    * client has received them, for example because the listener is very slow, or if the client's
-   * watch loses events. The listener still receives the latest leader, because the client also
-   * reads the leader every 10 s.
+   * watch loses events or is seconds late. The listener still receives the latest leader, because
+   * the client also reads the leader every 10 s.
    *
    * @return a subscription; close it to stop observing
    */

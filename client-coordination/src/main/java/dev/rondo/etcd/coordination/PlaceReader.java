@@ -38,7 +38,7 @@ final class PlaceReader {
   private final ContenderCalls calls;
   private final QueueReader queue;
   private List<KeyValue> ahead = List.of(); // the older keys at the first read
-  private long readersAhead = Long.MAX_VALUE; // an upper bound; used only for a read lock
+  private long readersAhead = Long.MAX_VALUE; // an estimate; used only for a read lock
   private int maxKeysByName = MAX_KEYS_BY_NAME;
 
   PlaceReader(Recipes recipes, QueueKey own, ContenderCalls calls) {
@@ -152,7 +152,7 @@ final class PlaceReader {
     if (!role.isReader()) {
       return rivals.thenApply(found -> place(found, revision));
     }
-    readersAhead = Math.min(readersAhead, result.get(3).count() - 1);
+    readersAhead = Math.min(readersAhead, Math.max(0, result.get(3).count() - 1));
     return rivals.thenCompose(
         writers ->
             (first.more()

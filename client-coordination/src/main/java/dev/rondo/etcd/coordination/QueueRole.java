@@ -119,9 +119,13 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
     return isReader ? KeyRange.interval(name + "/-", name + "/g") : keys();
   }
 
-  /** Returns the range of the readers' keys. */
+  /**
+   * Returns a range in which to estimate the number of readers. Nearly all lease IDs that etcd
+   * generates begin with a digit, whereas letters would also match foreign keys such as {@code
+   * name/records/1}.
+   */
   KeyRange readers() {
-    return KeyRange.prefix(name + "/" + READER);
+    return KeyRange.interval(name + "/" + READER + "0", name + "/" + READER + ":");
   }
 
   /**

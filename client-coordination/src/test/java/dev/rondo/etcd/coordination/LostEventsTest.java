@@ -101,6 +101,18 @@ class LostEventsTest extends TwoProcesses {
   }
 
   @Test
+  void recordsDoNotCountAsReadersAhead() {
+    IntStream.range(0, 60).forEach(i -> kv.put("a/records/" + i, ""));
+    HeldLock writer = second.lock("a").acquire(DAY);
+    CompletableFuture<HeldLock> reader = queueFor(lossy.readLock("a"));
+
+    withoutEvents(writer::close);
+    cluster.advance(NEAR_BOUND);
+
+    assertThat(reader).isCompleted();
+  }
+
+  @Test
   void aWaiterThatJoinedFarBehindGetsItsTurnWithinFiveMinutes() {
     HeldLock held = second.lock("a").acquire(DAY);
     List<CompletableFuture<HeldLock>> ahead =
@@ -239,7 +251,11 @@ class LostEventsTest extends TwoProcesses {
     cluster.advance(ofMinutes(1));
     assertThat(requests.messages())
         .hasSizeBetween(6, 9)
-        .allMatch(sent -> sent instanceof RangeRequest read && read.getRangeEnd().isEmpty());
+        .allMatch(
+            sent ->
+                sent instanceof RangeRequest read
+                    && read.getRangeEnd().isEmpty()
+                    && read.getKeysOnly());
 
     observing.close();
     cluster.advance(MOMENT);

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -52,7 +53,7 @@ public final class ObservedElection {
   public record Head(Optional<KeyValue> leader, Revision revision) {}
 
   /** How far the watch may be behind a read without any progress. */
-  private static final Duration EVENT_DELAY = Duration.ofMillis(500);
+  private static final Duration EVENT_DELAY = Duration.ofMillis(1500);
 
   private final Scheduler scheduler;
   private final Executor executor;
@@ -189,19 +190,19 @@ public final class ObservedElection {
                 executor);
   }
 
-  /** No candidate can get ahead of a leader, so reading the leader's key is usually enough. */
+  /**
+   * No candidate can get ahead of a leader, so it is usually enough to find the leader's key as it
+   * was at the last read, or as the watch has reported it since.
+   */
   private CompletableFuture<Head> readAgain(KeyValue known) {
-    return kv.get(KeyRange.key(known.key()))
+    KeyValue expected =
+        leader.filter(now -> now.createRevision().equals(known.createRevision())).orElse(known);
+    return kv.get(KeyRange.key(expected.key()), GetOptions::keysOnly)
         .thenCompose(
             found ->
-                found.kvs().stream()
-                    .filter(key -> key.createRevision().equals(known.createRevision()))
-                    .filter(candidates::include)
-                    .map(
-                        key ->
-                            completedFuture(new Head(Optional.of(key), found.header().revision())))
-                    .findAny()
-                    .orElseGet(candidates::readOldest));
+                modRevision(found.kvs().stream().findAny()).equals(expected.modRevision())
+                    ? completedFuture(new Head(Optional.of(expected), found.header().revision()))
+                    : candidates.readOldest());
   }
 
   /**

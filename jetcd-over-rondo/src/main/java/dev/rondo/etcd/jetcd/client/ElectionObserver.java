@@ -30,7 +30,8 @@ final class ElectionObserver implements WatchListener {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private final KeyRange keys;
-  private final ObservedElection election; // confined to callbacks
+  private final Executor updates; // not callbacks, where a slow listener would pile up batches
+  private final ObservedElection election; // confined to updates
 
   ElectionObserver(
       OpenStreams<ElectionObserver> open,
@@ -47,7 +48,8 @@ final class ElectionObserver implements WatchListener {
         new SerialExecutor(
             starter.threads(), "the listener of an election", RedactedException::forLog);
     this.keys = keys;
-    this.election = queues.observed(keys, callbacks);
+    this.updates = new SerialExecutor(starter.threads());
+    this.election = queues.observed(keys, updates);
   }
 
   void start() {
@@ -61,7 +63,7 @@ final class ElectionObserver implements WatchListener {
         created.whenComplete(
             (watch, failure) -> {
               if (failure == null) {
-                callbacks.execute(() -> election.check(watch));
+                updates.execute(() -> election.check(watch));
               } else {
                 fail(failure);
               }
@@ -70,7 +72,7 @@ final class ElectionObserver implements WatchListener {
 
   @Override
   public void onBatch(WatchBatch batch) {
-    callbacks.execute(
+    updates.execute(
         () ->
             election.apply(
                 batch,
@@ -78,7 +80,6 @@ final class ElectionObserver implements WatchListener {
                     leader.ifPresent(key -> deliverLater(new QueueHead(batch.header(), key)))));
   }
 
-  /** Uses a task of its own, so that an exception from the listener cannot end the batch. */
   private void deliverLater(QueueHead elected) {
     callbacks.execute(
         () -> {

@@ -174,6 +174,32 @@ class LocksAtShutdownTest {
   }
 
   @Test
+  void aLockThatTheClosingThreadHasPassedToAnExecutorBeanIsWaitedFor() {
+    var context = (GenericApplicationContext) application().run();
+    context.registerBean(
+        "jobs", ExecutorService.class, () -> pool, bean -> bean.setDestroyMethodName("shutdown"));
+    context.getBean("jobs");
+    var job = new CompletableFuture<CompletableFuture<Void>>();
+
+    Thread closing =
+        startAndAwaitBlocked(
+            () -> {
+              HeldLock passed = coordination(context).lock("locks/passed").acquire(PATIENCE);
+              Runnable task =
+                  () -> {
+                    try (HeldLock held = passed) {
+                      mayFinish.join();
+                      held.kv().put("report", "done");
+                    }
+                  };
+              job.complete(CompletableFuture.runAsync(task, pool));
+              context.close();
+            });
+
+    assertThatTheJobFinishesBeforeTheEndOf(closing, job.join());
+  }
+
+  @Test
   @Timeout(180)
   void aHolderThatCallsSystemExitWaitsOnlyForTheOtherHolders()
       throws IOException, InterruptedException {
@@ -267,10 +293,9 @@ class LocksAtShutdownTest {
   }
 
   private static boolean isWaitingForLocks(StackTraceElement[] stack) {
-    return Stream.of(stack)
-        .map(StackTraceElement::getMethodName)
-        .toList()
-        .containsAll(List.of("drainLocks", "sleep"));
+    List<String> methods = Stream.of(stack).map(StackTraceElement::getMethodName).toList();
+    return methods.containsAll(List.of("drainLocks", "sleep"))
+        || methods.containsAll(List.of("awaitExecutors", "awaitTermination"));
   }
 
   @ImportAutoConfiguration(EtcdAutoConfiguration.class)
