@@ -147,9 +147,8 @@ public record GrpcCalls(
   }
 
   @Override
-  public boolean sendsToken() {
-    Token token = currentToken();
-    return token != null && !token.isNone();
+  public Optional<Boolean> isAuthEnabled() {
+    return Optional.ofNullable(currentToken()).map(token -> !token.isNone());
   }
 
   @Override

@@ -11,7 +11,6 @@ import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
-import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.login.Token;
@@ -23,7 +22,6 @@ import dev.rondo.etcd.balancer.transport.MonitoredStream;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import dev.rondo.etcd.wire.ResponseHeader;
-import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -67,7 +65,6 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private volatile @Nullable Q progressRequest;
   private volatile long progressFrom;
   private volatile boolean isStale;
-  private volatile boolean isProxiedWithToken; // is one of the ProxiedWatchStreams
   private boolean isForeign; // another cluster has answered; confined to the executor
 
   /**
@@ -120,7 +117,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     TokenSource tokens = calls.tokens();
     Token current = tokens == null ? null : tokens.current();
     if (tokens == null || current != null) {
-      openWhenPossible(current);
+      open(current);
     } else {
       CompletableFuture<Token> next = tokens.next();
       pendingToken = next;
@@ -134,17 +131,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   private void tokenReceived(@Nullable Token found, @Nullable Throwable failure) {
     if (failure == null) {
-      openWhenPossible(found);
+      open(found);
     } else {
       executor.execute(() -> end(AttemptFailure.ofLogin(failure, cancelled)));
-    }
-  }
-
-  private void openWhenPossible(@Nullable Token found) {
-    if (found != null && rpc.method().equals(Rpcs.Watch.STREAM.method())) {
-      ProxiedWatchStreams.of(calls).makeWayFor(() -> open(found));
-    } else {
-      open(found);
     }
   }
 
@@ -399,12 +388,6 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
-  public boolean preventsNewWatches() {
-    SentToken sent = token;
-    return isProxiedWithToken && sent != null && !sent.isCurrent();
-  }
-
-  @Override
   public void onReady() {
     listener.onReady();
   }
@@ -420,18 +403,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     calls.context().channel().observeTerm(header.getRaftTerm());
     calls.history().observe(startPosition, header, false);
     progress.received(header.getRevision());
-    if (token != null && isWatchCreatedByProxy(message)) {
-      isProxiedWithToken = true;
-      ProxiedWatchStreams.of(calls).add(this);
-    }
     listener.onMessage(message);
-  }
-
-  private boolean isWatchCreatedByProxy(R message) {
-    return message instanceof WatchResponse watch
-        && watch.getCreated()
-        && !watch.getCanceled()
-        && watch.getWatchId() < Rpcs.Watch.FIRST_ID;
   }
 
   @Override
@@ -442,9 +414,6 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   private void end(@Nullable AttemptFailure failure) {
     isOver = true;
-    if (isProxiedWithToken) {
-      ProxiedWatchStreams.of(calls).remove(this);
-    }
     calls.context().inFlight().removeStream(this);
     listener.onEnd(failure == null ? null : exception(failure));
   }

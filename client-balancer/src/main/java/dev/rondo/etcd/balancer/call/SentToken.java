@@ -55,11 +55,6 @@ final class SentToken {
     return false;
   }
 
-  /** Returns whether new calls still get this token. */
-  boolean isCurrent() {
-    return Objects.requireNonNull(calls.tokens()).current() == token;
-  }
-
   private boolean hasOtherMember() {
     return calls.pinned() == null
         && calls.context().channel().hasUsableMemberOtherThan(token.avoided());

@@ -265,11 +265,11 @@ public interface Calls {
   }
 
   /**
-   * Returns whether calls currently carry an authentication token. A client with a password has no
-   * token while authentication is disabled.
+   * Returns whether authentication was enabled at the client's latest login. Empty if the client
+   * has no current token, for example because it authenticates with a certificate.
    */
-  default boolean sendsToken() {
-    return false;
+  default Optional<Boolean> isAuthEnabled() {
+    return Optional.empty();
   }
 
   /**

@@ -38,15 +38,6 @@ public interface RpcStream<Q> {
    */
   default void tokenRejected(Code code) {}
 
-  /**
-   * Returns whether this is a watch stream to {@code etcd grpc-proxy} whose token has been
-   * discarded. The proxy may then ignore all new watches. The owner should open another stream for
-   * its next watch, which cancels this stream.
-   */
-  default boolean preventsNewWatches() {
-    return false;
-  }
-
   /** Sets the key that the watch heartbeats for this stream should read. */
   default void setReadableKey(ReadableKey key) {}
 

@@ -66,9 +66,13 @@ public final class AddressRotation {
     return tried.stream().filter(address -> memberId.test(memberIds.get(address))).findFirst();
   }
 
-  /** Records which member an address has led to. */
+  /** Records which member an address has led to. A learner may not tell its ID, which is then 0. */
   public void reached(SocketAddress address, long memberId) {
-    memberIds.put(address, memberId);
+    if (memberId == 0) {
+      memberIds.remove(address);
+    } else {
+      memberIds.put(address, memberId);
+    }
   }
 
   /** Records that an address was tried. */

@@ -14,8 +14,6 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.time.Durations;
-import dev.rondo.etcd.wire.AuthStatusRequest;
-import dev.rondo.etcd.wire.AuthStatusResponse;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
@@ -33,7 +31,11 @@ import org.jspecify.annotations.Nullable;
  * Promotes one learner without triggering an etcd bug: a follower forwards a promotion to the
  * leader without the user's identity. If authentication is enabled, the leader rejects it, and the
  * follower repeats it without a pause for several seconds. On the affected versions, the promotion
- * is therefore sent to the leader or not at all.
+ * is therefore sent to the leader. If that is impossible and authentication is known to be enabled,
+ * the promotion is not sent at all.
+ *
+ * <p>This class does not ask etcd whether authentication is enabled. That request goes through the
+ * Raft log, and members that still run 3.4 during an upgrade cannot apply it.
  */
 public final class MemberPromotion<T> {
   private static final String OPERATION = Rpcs.Cluster.PROMOTE.operation();
@@ -44,6 +46,8 @@ public final class MemberPromotion<T> {
 
   /** The longest wait for each step before the promotion, such as connecting to the leader. */
   private static final Duration MAX_STEP_TIME = Duration.ofSeconds(5);
+
+  private static final Duration ELECTION_POLL = Duration.ofMillis(200);
 
   private final Calls calls;
   private final SharedDeadline deadline;
@@ -82,40 +86,37 @@ public final class MemberPromotion<T> {
     OperationFuture<T> promotion =
         new OperationFuture<>(
             OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
-    CompletableFuture<T> steps =
-        Operations.chain(
-            OPERATION,
-            status(calls),
-            (status, failure) ->
-                status != null && FORWARDS_WITHOUT_USER.matcher(status.getVersion()).matches()
-                    ? sendOnAffectedVersion(status)
-                    : send.apply(deadline.calls()));
-    var unused = promotion.step(steps).whenComplete(promotion::end);
+    var unused = promotion.step(attempt()).whenComplete(promotion::end);
     return promotion;
   }
 
-  private CompletableFuture<T> sendOnAffectedVersion(StatusResponse status) {
-    if (calls.sendsToken()) {
-      return sendToLeader(status);
-    }
-    // A client certificate does not show whether authentication is enabled.
-    // etcd 3.4 lacks this RPC.
+  private CompletableFuture<T> attempt() {
     return Operations.chain(
         OPERATION,
-        step(calls)
-            .call(
-                Rpcs.Auth.STATUS,
-                AuthStatusRequest.getDefaultInstance(),
-                AuthStatusResponse::getEnabled),
-        (isEnabled, failure) ->
-            Boolean.TRUE.equals(isEnabled) ? sendToLeader(status) : send.apply(deadline.calls()));
+        status(calls),
+        (status, failure) ->
+            status != null
+                    && FORWARDS_WITHOUT_USER.matcher(status.getVersion()).matches()
+                    && calls.isAuthEnabled().orElse(true)
+                ? sendToLeader(status)
+                : send.apply(deadline.calls()));
+  }
+
+  /** Starts again after an election, unless the time is up. Nothing has been sent so far. */
+  private CompletableFuture<T> attemptLater(EtcdException otherwise) {
+    if (!calls.settings().isWaitForReady() || deadline.nanosLeft() < 2 * ELECTION_POLL.toNanos()) {
+      throw otherwise;
+    }
+    CompletableFuture<Boolean> pause = new CompletableFuture<>();
+    calls.scheduler().afterOrAtClose(ELECTION_POLL, () -> pause.complete(true));
+    return Operations.thenCall(OPERATION, pause, over -> attempt());
   }
 
   private CompletableFuture<T> sendToLeader(StatusResponse status) {
     long leader = status.getLeader();
     if (leader == 0) {
-      throw notSent(
-          Code.NO_LEADER, "the cluster has no leader. Try again after the election", null);
+      return attemptLater(
+          notSent(Code.NO_LEADER, "the cluster has no leader. Try again after the election", null));
     }
     if (calls.memberWithId(leader).isPresent()) {
       return send.apply(deadline.calls().at(MemberId.of(leader)));
@@ -146,8 +147,17 @@ public final class MemberPromotion<T> {
             leader,
             (reached, failure) ->
                 reached == null
-                    ? failAsUnreachable(status, failure)
+                    ? leaderIsUnreachable(status, failure)
                     : send.apply(reached.with(deadline.calls().settings())));
+    CompletableFuture<Object> over = promotion.handle((result, failure) -> null);
+    calls
+        .scheduler()
+        .afterOrAtClose(
+            Duration.ofNanos(deadline.nanosLeft()).plus(MAX_STEP_TIME),
+            () -> {
+              leader.completeExceptionally(notSent(Code.CLOSED, "the client was closed", null));
+              over.complete(null); // closing the separate connection fails a promotion in flight
+            });
     calls
         .background()
         .executor()
@@ -155,7 +165,7 @@ public final class MemberPromotion<T> {
             () -> {
               try (Connection separate = connector.get()) {
                 leader.complete(reachLeader(separate, status, members));
-                promotion.handle((result, failure) -> null).join(); // keeps the connection open
+                over.join(); // keeps the connection open
               } catch (RuntimeException | Error e) {
                 leader.completeExceptionally(e);
               }
@@ -180,8 +190,9 @@ public final class MemberPromotion<T> {
     return leader;
   }
 
-  /** Fails with a temporary error if the leader has changed, and otherwise with advice. */
-  private CompletableFuture<T> failAsUnreachable(StatusResponse before, @Nullable Throwable cause) {
+  /** Starts again if the leader has changed, and otherwise fails with advice. */
+  private CompletableFuture<T> leaderIsUnreachable(
+      StatusResponse before, @Nullable Throwable cause) {
     return Operations.chain(
         OPERATION,
         status(calls),
@@ -190,7 +201,11 @@ public final class MemberPromotion<T> {
             throw known;
           }
           if (now == null || now.getLeader() != before.getLeader()) {
-            throw notSent(Code.NOT_LEADER, "the leader may have changed. Try again", cause);
+            return attemptLater(
+                notSent(Code.NOT_LEADER, "the leader may have changed. Try again", cause));
+          }
+          if (calls.isAuthEnabled().isEmpty()) {
+            return send.apply(deadline.calls()); // works if authentication is disabled
           }
           throw notSent(
               Code.FAILED_PRECONDITION,

@@ -9,6 +9,7 @@ import static dev.rondo.etcd.integration.cluster.Replacements.starting;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
@@ -35,6 +36,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +178,29 @@ class PromotionWithAuthTest {
           .isFalse();
       assertNothingWasRejectedBy(leader);
     }
+  }
+
+  @Test
+  void closingTheClientFailsAPromotionThatWaitsForTheLeader() {
+    try (Guarded guarded = Guarded.start(twoVoters(AFFECTED).proxied())) {
+      EtcdMember leader = guarded.cluster.leader();
+      CompletableFuture<?> promotion;
+      try (Etcd etcd = rootAtFollower(guarded.cluster)) {
+        MemberId learner = startLearner(guarded.cluster, etcd);
+        leader.proxy().refuse();
+        promotion = etcd.cluster().with(call -> call.timeout(PATIENCE)).async().promote(learner);
+        await().until(PromotionWithAuthTest::isConnectingToTheLeader);
+      }
+      leader.proxy().heal();
+
+      assertThatThrownBy(promotion::join).hasMessageContaining("the client was closed");
+    }
+  }
+
+  private static boolean isConnectingToTheLeader() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(frame -> frame.getMethodName().equals("reachLeader"));
   }
 
   @Test

@@ -1,29 +1,26 @@
 package dev.rondo.etcd.integration.login;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
-import io.etcd.jetcd.ByteSequence;
-import io.etcd.jetcd.Client;
-import io.etcd.jetcd.options.WatchOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,115 +98,33 @@ class ExpiredTokenBehindProxyTest {
     await().untilAsserted(() -> assertThat(changed).containsExactlyInAnyOrder(keys));
   }
 
+  /** Only ending the earlier watch could help, and only if no other client has a watch. */
   @Test
-  void aNewWatchStartsAndTheEarlierWatchContinues() {
+  void aNewWatchFailsWithAdviceAndTheEarlierWatchContinues() {
     watch("a/1");
     awaitExpiry();
+    var impatient = alice.kv().with(call -> call.timeout(Duration.ofSeconds(7)));
 
-    watch("a/2");
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> impatient.watch("a/2", batch -> {}))
+                    .hasMessageContaining("restart the proxy"));
 
-    assertEachChangeArrivesOnce("a/1", "a/2");
-  }
-
-  /** The proxy caches its permission check, so it does not reject the old token for this key. */
-  @Test
-  void aKeyCanBeWatchedAgain() {
-    watch("a/1");
-    watch("a/2").close();
-    awaitExpiry();
-
-    watch("a/2");
-
-    assertEachChangeArrivesOnce("a/1", "a/2");
-  }
-
-  /** The proxy of etcd 3.4 does not recover without a restart once etcd has rejected a watch. */
-  @Test
-  void anotherClientsWatchPreventsNewWatchesUntilItEnds() {
-    MissingPrerequisite.assumeVersion(backend.version().isAtLeast(3, 5), "3.5 or newer");
-    watch("a/1");
-    try (Etcd other = aliceBehindProxy().build()) {
-      other.kv().watch("a/other", batch -> {});
-      awaitExpiry();
-      var impatient = alice.kv().with(call -> call.timeout(Duration.ofSeconds(7)));
-
-      await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> impatient.watch("a/2", batch -> {}))
-                      .hasMessageContaining("restart the proxy"));
-    }
-
-    watch("a/2");
-
-    assertEachChangeArrivesOnce("a/1", "a/2");
+    assertEachChangeArrivesOnce("a/1");
   }
 
   @Test
-  void aBoundKeyDoesNotPreventANewWatch() {
-    try (var lease = alice.leases().selfHealing(Duration.ofMinutes(10))) {
-      lease.bind("a/bound", "here");
-      assertIsRestored("a/bound");
-      awaitExpiry();
-
-      watch("a/1");
-
-      assertEachChangeArrivesOnce("a/1");
-      assertIsRestored("a/bound");
-    }
-  }
-
-  @Test
-  void anEarlierWatchDoesNotPreventTheWatchOfANewBoundKey() {
+  void aLockChangesHandsAlthoughItsWatchesCannotStart() {
     watch("a/1");
     awaitExpiry();
+    HeldLock held = root.coordination().lock("a/lock").acquire(PATIENCE);
+    CompletableFuture<HeldLock> waiting =
+        alice.coordination().withTtl(Duration.ofMinutes(10)).lock("a/lock").acquireAsync(PATIENCE);
+    await().until(() -> root.kv().get(KeyRange.prefix("a/lock/")).count() == 2);
 
-    try (var lease = alice.leases().selfHealing(Duration.ofMinutes(10))) {
-      lease.bind("a/bound", "here");
+    held.close();
 
-      assertIsRestored("a/bound");
-      assertEachChangeArrivesOnce("a/1");
-    }
-  }
-
-  private void assertIsRestored(String key) {
-    root.kv().delete(key);
-    await().until(() -> root.kv().get(key).isPresent());
-  }
-
-  @Test
-  void aNewWatchOfTheBridgeStarts() {
-    try (Client client =
-        Client.builder()
-            .endpoints(proxy.endpoint())
-            .user(bytes(Guarded.ALICE))
-            .password(bytes(Guarded.ALICE_PASSWORD))
-            .build()) {
-      watchWithBridge(client, "a/1");
-      alice.kv().get("a/any"); // her token is younger than the bridge's
-      awaitExpiry();
-
-      watchWithBridge(client, "a/2");
-
-      assertEachChangeArrivesOnce("a/1", "a/2");
-    }
-  }
-
-  private void watchWithBridge(Client client, String key) {
-    AtomicInteger responses = new AtomicInteger();
-    client
-        .getWatchClient()
-        .watch(
-            bytes(key),
-            WatchOption.builder().withCreateNotify(true).build(),
-            response -> {
-              response.getEvents().forEach(event -> changed.add(key));
-              responses.incrementAndGet();
-            });
-    await("the watch is created").until(() -> responses.get() > 0);
-  }
-
-  private static ByteSequence bytes(String text) {
-    return ByteSequence.from(text, UTF_8);
+    waiting.join().close();
   }
 }

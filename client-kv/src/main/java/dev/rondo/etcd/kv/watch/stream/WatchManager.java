@@ -42,8 +42,7 @@ final class WatchManager implements AutoCloseable {
       Set.of(Code.RESPONSE_TOO_LARGE, Code.REQUEST_TOO_LARGE, Code.RESOURCE_EXHAUSTED);
 
   private static final String PROXY_ADVICE =
-      ". If the endpoint is an etcd grpc-proxy, the proxy may be using another client's expired"
-          + " token; restart the proxy";
+      ". If the endpoint is an etcd grpc-proxy, the proxy may still be using an earlier watch's token, which is no longer valid; restart the proxy, or connect to the members directly";
 
   private final Calls calls;
   private final TaskLoop tasks;

@@ -120,7 +120,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    * watch that is not isolated.
    */
   boolean hasRoom(OversizedMessageSearch.@Nullable IsolatedGroup of) {
-    return state == State.OPEN && of == group && live < MAX_WATCHES && !rpc.preventsNewWatches();
+    return state == State.OPEN && of == group && live < MAX_WATCHES;
   }
 
   @Override
