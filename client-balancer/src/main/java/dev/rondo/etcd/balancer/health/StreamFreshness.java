@@ -26,6 +26,9 @@ public final class StreamFreshness {
   private OptionalLong revisionWantedFor = OptionalLong.empty();
   // Set by beginWait, and cleared when currentAt advances.
   private OptionalLong waitUntil = OptionalLong.empty();
+  // The confirmation that a busy network has delayed; see networkIsBusy.
+  private OptionalLong delayed = OptionalLong.empty();
+  private boolean isNetworkBusy; // in the current tick
   private long latestEvents; // the revision at which the latest events became due
   private boolean isPaused;
 
@@ -71,6 +74,7 @@ public final class StreamFreshness {
   /**
    * Records that the network is busy with responses to calls. Events may be queued behind those
    * responses, so a new confirmation that the member is up to date takes effect 500 ms later.
+   * Confirmations that arrive meanwhile have to wait for a delay of their own.
    *
    * <p>If the confirmation is the first after a stall ({@link Limits#STALL}), events may be queued
    * for seconds, so the delay is extended. It then ends as soon as the network is free again, or
@@ -80,6 +84,10 @@ public final class StreamFreshness {
   public synchronized void networkIsBusy(OptionalLong confirmedAt, long now) {
     if (!isAfter(confirmedAt, currentAt)) {
       return;
+    }
+    isNetworkBusy = true;
+    if (delayed.isEmpty()) {
+      delayed = confirmedAt;
     }
     beginWait(now + Limits.BACKLOG_PAUSE);
     if (endsStall(confirmedAt) && isAfter(waitUntil, confirmedAt)) {
@@ -124,12 +132,19 @@ public final class StreamFreshness {
       beginWait(now + Limits.QUIET_STREAM); // a lack of events during a stall proves nothing
     }
     boolean isQuiet = !isPaused && isAfter(OptionalLong.of(now), busyUntil);
-    OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
-    if (isAfter(reached, currentAt) && isAfter(reached, backlogUntil)) {
+    boolean isDelayed = isNetworkBusy && !endsStall(confirmedAt) && isAfter(confirmedAt, delayed);
+    OptionalLong usable = isDelayed ? delayed : confirmedAt;
+    OptionalLong reached = isQuiet ? usable : timeline.before(latestEvents);
+    boolean advances = isAfter(reached, currentAt) && isAfter(reached, backlogUntil);
+    if (advances) {
       currentAt = reached;
       waitUntil = OptionalLong.empty();
       timeline.add(reached.getAsLong(), latest); // in case the confirmation had no revision
     }
+    if (advances || isQuiet) {
+      delayed = OptionalLong.empty();
+    }
+    isNetworkBusy = false;
     return isQuiet;
   }
 

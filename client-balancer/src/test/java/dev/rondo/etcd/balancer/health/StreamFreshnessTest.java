@@ -106,6 +106,16 @@ class StreamFreshnessTest {
   }
 
   @Test
+  void onASaturatedLinkEachConfirmationWaitsHalfASecond() {
+    burst(2_000, 2_000, 2_450);
+    burst(2_400, 2_500, 3_100);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(2_000));
+
+    burst(2_400, 3_150, 3_150);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(2_400));
+  }
+
+  @Test
   void afterAStallTheIdlePeriodIsMeasuredFromTheFirstHeartbeat() {
     heartbeats(9_000, 9_200);
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));

@@ -50,7 +50,8 @@ class SeedsTest {
    * replaced; a tick between two responses of a burst; a copy of a read that loses its race; a
    * login on a connection that was idle since an election; a stream that the client has paused;
    * uploads that began before the first was answered; watches that leave a dropped connection late,
-   * after a compaction or after a login; and a slot whose lease a foreign backend has granted.
+   * after a compaction or after a login; a slot whose lease a foreign backend has granted; and a
+   * write's response that overtakes events on a saturated link.
    */
   @ParameterizedTest
   @ValueSource(
@@ -66,7 +67,8 @@ class SeedsTest {
         6_002_924,
         15_000_057,
         15_001_698,
-        125_000_052
+        125_000_052,
+        127_001_105
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);
