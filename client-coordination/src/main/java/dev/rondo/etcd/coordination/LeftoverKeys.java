@@ -217,6 +217,6 @@ final class LeftoverKeys {
 
   void stop() {
     Timer.stop(timer);
-    latePuts.stop();
+    latePuts.close();
   }
 }

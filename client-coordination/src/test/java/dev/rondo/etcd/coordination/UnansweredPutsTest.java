@@ -59,7 +59,7 @@ class UnansweredPutsTest extends TwoProcesses {
         .noneMatch(key -> key.startsWith("locks/"));
 
     cluster.advance(ofMinutes(10));
-    assertThat(listings.count()).isLessThan(70);
+    assertThat(listings.count()).as("about 60 searches, and a scan for each TTL").isLessThan(80);
     listings.reset();
     cluster.advance(ofMinutes(10));
     assertThat(listings.count()).as("one for each TTL").isEqualTo(10);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.coordination.recheck;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
@@ -13,23 +14,26 @@ import org.jspecify.annotations.Nullable;
  * response. A frozen member may apply such a put when it resumes, and the key would then block its
  * queue.
  *
- * <p>The search runs every second at first, and then after a tenth of the time since the latest
- * contender has left. One search covers all keys, so a stall costs about 50 searches however many
+ * <p>Most late puts have only just been overtaken by the deletion, so the first searches follow
+ * quickly. Their interval doubles up to 1 s, and later is a tenth of the time since the latest
+ * contender has left. One search covers all keys, so a stall costs about 60 searches however many
  * puts it has affected. Confined to the executor that is passed to the constructor.
  */
 public final class LatePutSearch {
   /** How long the searches continue after the latest {@link #start}. */
   public static final Duration PERIOD = Duration.ofMinutes(10);
 
-  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FIRST_INTERVAL = Duration.ofMillis(20);
+  private static final Duration STEADY_INTERVAL = Duration.ofSeconds(1);
 
   private final Scheduler scheduler;
   private final Executor executor;
   private final Supplier<CompletableFuture<?>> search;
-  private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
   private long startedAt;
-  private long searchedAt;
-  private @Nullable Timer timer;
+  private long dueAt;
+  private @Nullable Timer timer; // null unless a search is scheduled
+  private boolean isSearching;
+  private boolean isClosed;
 
   /**
    * Creates an object that does nothing until {@link #start} is called.
@@ -46,24 +50,39 @@ public final class LatePutSearch {
   /** Starts the searches, or returns to the shortest interval if they are running. */
   public void start() {
     startedAt = scheduler.nanoTime();
-    if (timer == null) {
-      searchedAt = startedAt;
-      timer = scheduler.every(MIN_INTERVAL, executor, this::searchIfDue);
+    if (!isSearching && (timer == null || dueAt - startedAt > FIRST_INTERVAL.toNanos())) {
+      searchLater();
     }
   }
 
-  private void searchIfDue() {
-    Duration age = scheduler.since(startedAt);
-    if (age.compareTo(PERIOD) > 0) {
-      stop();
-    } else if (latest.isDone() && scheduler.since(searchedAt).compareTo(age.dividedBy(10)) >= 0) {
-      searchedAt = scheduler.nanoTime();
-      latest = search.get();
-    }
-  }
-
-  public void stop() {
+  private void searchLater() {
     Timer.stop(timer);
     timer = null;
+    Duration age = scheduler.since(startedAt);
+    if (!isClosed && age.compareTo(PERIOD) < 0) {
+      Duration interval =
+          Durations.max(Durations.clamp(age, FIRST_INTERVAL, STEADY_INTERVAL), age.dividedBy(10));
+      dueAt = scheduler.nanoTime() + interval.toNanos();
+      timer = scheduler.after(interval.toNanos(), executor, this::searchNow);
+    }
+  }
+
+  private void searchNow() {
+    isSearching = true;
+    var unused =
+        search
+            .get()
+            .whenCompleteAsync(
+                (none, failure) -> {
+                  isSearching = false;
+                  searchLater();
+                },
+                executor);
+  }
+
+  /** Ends the searches permanently. */
+  public void close() {
+    isClosed = true;
+    Timer.stop(timer);
   }
 }

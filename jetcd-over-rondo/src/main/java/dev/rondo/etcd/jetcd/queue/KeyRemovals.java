@@ -84,7 +84,7 @@ final class KeyRemovals {
   void close() {
     isClosed = true;
     unwanted.clear();
-    latePuts.stop();
+    latePuts.close();
   }
 
   /** Returns a future that completes when all deletions that are in progress have finished. */

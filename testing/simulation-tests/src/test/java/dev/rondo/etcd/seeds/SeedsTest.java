@@ -50,8 +50,9 @@ class SeedsTest {
    * replaced; a tick between two responses of a burst; a copy of a read that loses its race; a
    * login on a connection that was idle since an election; a stream that the client has paused;
    * uploads that began before the first was answered; watches that leave a dropped connection late,
-   * after a compaction or after a login; a slot whose lease a foreign backend has granted; and a
-   * write's response that overtakes events on a saturated link.
+   * after a compaction or after a login; a slot whose lease a foreign backend has granted; a lock
+   * key whose put is overtaken by its deletion; and a write's response that overtakes events on a
+   * saturated link.
    */
   @ParameterizedTest
   @ValueSource(
@@ -68,7 +69,8 @@ class SeedsTest {
         15_000_057,
         15_001_698,
         125_000_052,
-        127_001_105
+        127_001_105,
+        127_004_502
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);
