@@ -58,7 +58,7 @@ class UnansweredPutsTest extends TwoProcesses {
     assertThat(cluster.members().stream().flatMap(member -> member.watchedKeys().stream()))
         .noneMatch(key -> key.startsWith("locks/"));
 
-    cluster.advance(ofMinutes(10));
+    cluster.advance(ofMinutes(11)); // the last search is scheduled within ten minutes
     assertThat(listings.count()).as("about 60 searches, and a scan for each TTL").isLessThan(80);
     listings.reset();
     cluster.advance(ofMinutes(10));
