@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Slow
 class SearchListTest {
   private static final String SET_UP =
-      "\"$0\" link set lo up && mount --bind \"$1\" /etc/resolv.conf && shift && exec \"$@\"";
+      "\"$0\" link set lo up && \"$1\" --bind \"$2\" /etc/resolv.conf && shift 2 && exec \"$@\"";
 
   @ParameterizedTest
   @CsvSource({
@@ -36,11 +36,13 @@ class SearchListTest {
             folder.resolve("resolv.conf"),
             "nameserver 127.0.0.1\nsearch " + searchList + "\noptions ndots:" + ndots + "\n");
     String ip = OutsideProgram.IP.require();
+    String mount = OutsideProgram.MOUNT.require();
+    String unshare = OutsideProgram.UNSHARE.require();
 
     ProgramResult result =
         JavaProgram.run(
             Duration.ofMinutes(2),
-            List.of("unshare", "--net", "--mount", "sh", "-c", SET_UP, ip, config.toString()),
+            List.of(unshare, "--net", "--mount", "sh", "-c", SET_UP, ip, mount, config.toString()),
             JavaProgram.arguments(SearchListProgram.class, List.of(host, fullName)));
 
     assertThat(result.code()).as(result.output()).isZero();

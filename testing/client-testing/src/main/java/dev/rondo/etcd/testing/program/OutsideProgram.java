@@ -30,12 +30,14 @@ public enum OutsideProgram {
   IP("Debian: iproute2"),
   IPTABLES("Debian: iptables"),
   LOCALEDEF("Debian: libc-bin"),
+  MOUNT("Debian: mount"),
   NGINX("Debian: nginx-light"),
   OPENSSL("Debian: openssl"),
   PROMTOOL("Debian: prometheus"),
   PYTHON3("Debian: python3"),
   STRACE("Debian: strace"),
-  TINYPROXY("Debian: tinyproxy-bin");
+  TINYPROXY("Debian: tinyproxy-bin"),
+  UNSHARE("Debian: util-linux");
 
   private final String source;
 
