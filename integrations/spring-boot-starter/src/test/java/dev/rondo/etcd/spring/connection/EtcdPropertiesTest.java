@@ -68,6 +68,7 @@ class EtcdPropertiesTest {
           "calls.parent",
           "calls.queue-update",
           "calls.step-of",
+          "calls.unmerged-watches",
           "calls.background",
           "environment");
 

@@ -44,7 +44,14 @@ class SettingsPageTest {
 
   /** The methods marked {@code @Internal}. That annotation is not visible at run time. */
   private static final Set<String> INTERNAL =
-      Set.of("dropIn", "environment", "exactlyOnceAsIn", "parent", "queueUpdate", "stepOf");
+      Set.of(
+          "dropIn",
+          "environment",
+          "exactlyOnceAsIn",
+          "parent",
+          "queueUpdate",
+          "unmergedWatches",
+          "stepOf");
 
   /** A table row. Its name is the section and the method, as in "Call settings: timeout". */
   private record Row(String name, String defaultValue, String properties, String advice) {}
