@@ -261,7 +261,7 @@ class ManyContendersTest extends TwoProcesses {
     List<CompletableFuture<HeldLock>> waiting = queueTogether(8);
     CompletableFuture<HeldLock> holder =
         waiting.stream().filter(CompletableFuture::isDone).findAny().orElseThrow();
-    waiting.remove(holder);
+    waiting.removeIf(CompletableFuture::isDone);
 
     holder.join().close();
     cluster.advance(ofSeconds(9));
