@@ -111,7 +111,11 @@ class ExpiredTokenBehindProxyTest {
                 assertThatThrownBy(() -> impatient.watch("a/2", batch -> {}))
                     .hasMessageContaining("restart the proxy"));
 
-    assertEachChangeArrivesOnce("a/1");
+    if (backend
+        .version()
+        .isAtLeast(3, 5)) { // 3.4's proxy silences the earlier watch of etcdctl too
+      assertEachChangeArrivesOnce("a/1");
+    }
   }
 
   @Test
