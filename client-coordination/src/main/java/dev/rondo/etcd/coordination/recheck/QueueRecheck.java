@@ -45,7 +45,7 @@ public final class QueueRecheck {
   }
 
   /** Returns how long a lost event can delay a waiter that was last seen at {@code position}. */
-  public static Duration bound(long position) {
+  private static Duration bound(long position) {
     long limited = Math.max(FIRST, Math.min(position, FAR));
     return Durations.clamp(BOUND_UNIT.multipliedBy(limited * limited), MIN_BOUND, MAX_BOUND);
   }
