@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends the requests of a {@link Contender}, one at a time, and stops sending when they are no
- * longer needed. Confined to the task loop ({@link Recipes#tasks}).
+ * Sends the requests of a {@link Contender} or of another reader of its queue, one at a time, and
+ * stops sending when they are no longer needed. Confined to the task loop ({@link Recipes#tasks}),
+ * apart from the first request of a reader that is never cancelled.
  */
 final class ContenderCalls {
   private final Supplier<AsyncKvClient> kv;

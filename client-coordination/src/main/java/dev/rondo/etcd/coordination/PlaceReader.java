@@ -46,7 +46,7 @@ final class PlaceReader {
     this.own = own;
     this.role = own.role();
     this.calls = calls;
-    this.queue = new QueueReader(recipes, role, role.rivals(), calls::get);
+    this.queue = new QueueReader(recipes, role, role.rivals(), calls);
   }
 
   /** Returns a reader that knows as much as this one, and sends its requests with {@code other}. */

@@ -8,22 +8,21 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.coordination.mirror.QueueSource;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
-import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.coordination.shared.ForeignKeys;
 import dev.rondo.etcd.coordination.shared.ForeignKeys.Finding;
+import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.RangeResult;
+import dev.rondo.etcd.kv.ScanPage;
 import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,35 +45,26 @@ final class QueueReader {
   private static final int FEW_FOREIGN_KEYS = 16;
   private static final int FEW_FOREIGN_BYTES = 64 * 1024;
 
-  private static final int PAGE_KEYS = 4096;
-
   /**
-   * How often a reader asks for less after a response was too large. The last pages have 8 keys.
+   * The most keys in a page. A page's leases may need a sorted read, which makes etcd load the
+   * values of all these keys.
    */
-  private static final int MAX_OVERFLOWS = 4;
+  private static final int PAGE_KEYS = 400;
 
   private final Recipes recipes;
   private final QueueRole role;
   private final KeyRange range;
   private final Bytes id; // identifies the range within the connection
-  private final BiFunction<KeyRange, Consumer<GetOptions>, CompletableFuture<RangeResult>> reads;
-  private int overflows; // responses that were too large
+  private final ContenderCalls calls;
+  private boolean hasOverflowed; // whether a response was too large
 
-  /**
-   * Creates a reader for {@code range}, which is all or part of the queue of {@code role}.
-   *
-   * @param reads sends one read to etcd
-   */
-  QueueReader(
-      Recipes recipes,
-      QueueRole role,
-      KeyRange range,
-      BiFunction<KeyRange, Consumer<GetOptions>, CompletableFuture<RangeResult>> reads) {
+  /** Creates a reader for {@code range}, which is all or part of the queue of {@code role}. */
+  QueueReader(Recipes recipes, QueueRole role, KeyRange range, ContenderCalls calls) {
     this.recipes = recipes;
     this.role = role;
     this.range = range;
     this.id = recipes.prefix().append(range.start());
-    this.reads = reads;
+    this.calls = calls;
   }
 
   /**
@@ -83,22 +73,18 @@ final class QueueReader {
    * @param values how many of the oldest contenders must have their values
    */
   static Contenders read(Recipes recipes, QueueRole role, int values) {
-    var reader =
-        new QueueReader(
-            recipes,
-            role,
-            role.keys(),
-            (keys, options) -> completedFuture(recipes.kv().get(keys, options)));
+    boolean isBackground = recipes.kv().settings().isBackground();
+    QueueReader reader =
+        over(recipes, role, recipes.background().with(call -> call.background(isBackground)));
     long start = recipes.scheduler().nanoTime();
     while (true) {
       try {
-        return reader.readAll(values).join();
-      } catch (EtcdException | CompletionException e) {
-        Throwable failure = CompletionExceptions.unwrapped(e);
+        return recipes.await(reader.readAll(values), role.operation(), WriteOutcome.NOT_APPLIED);
+      } catch (EtcdException failure) {
         Duration timeout = recipes.kv().settings().timeout();
         if (!reader.shouldReadAgain(failure)
             || recipes.scheduler().since(start).compareTo(timeout) > 0) {
-          throw failure instanceof RuntimeException known ? known : e;
+          throw failure;
         }
       }
     }
@@ -106,7 +92,11 @@ final class QueueReader {
 
   /** Returns a reader of the whole queue for which no caller is waiting. */
   static QueueReader inBackground(Recipes recipes, QueueRole role) {
-    return new QueueReader(recipes, role, role.keys(), recipes.backgroundWithLongTimeout()::get);
+    return over(recipes, role, recipes.backgroundWithLongTimeout());
+  }
+
+  private static QueueReader over(Recipes recipes, QueueRole role, AsyncKvClient kv) {
+    return new QueueReader(recipes, role, role.keys(), new ContenderCalls(() -> kv, () -> false));
   }
 
   /** Returns what a mirror of the queue of {@code role} needs. */
@@ -119,8 +109,8 @@ final class QueueReader {
 
   /** Makes the first read, and {@linkplain #complete completes} it. */
   CompletableFuture<Contenders> readAll(int values) {
-    return reads
-        .apply(range, this::limit)
+    return calls
+        .get(range, this::limit)
         .thenCompose(
             first -> {
               Revision revision = first.header().revision();
@@ -132,12 +122,12 @@ final class QueueReader {
   /** Returns whether the range was crowded when this client last read it. */
   boolean isCrowded() {
     Finding finding = recipes.foreignKeys().of(id);
-    return overflows > 0 || finding == Finding.MANY_KEYS || finding == Finding.LARGE_VALUES;
+    return hasOverflowed || finding == Finding.MANY_KEYS || finding == Finding.LARGE_VALUES;
   }
 
   /** Returns whether this client has read the range before, and has found it not to be crowded. */
   boolean isUncrowded() {
-    return overflows == 0 && recipes.foreignKeys().of(id) == Finding.UNCROWDED;
+    return !hasOverflowed && recipes.foreignKeys().of(id) == Finding.UNCROWDED;
   }
 
   /** Sets the limit of the first read. */
@@ -153,7 +143,9 @@ final class QueueReader {
   boolean shouldReadAgain(@Nullable Throwable failure) {
     Code code = failure instanceof EtcdException known ? known.code() : Code.UNKNOWN;
     if (code == Code.RESPONSE_TOO_LARGE) {
-      return ++overflows <= MAX_OVERFLOWS;
+      boolean isFirst = !hasOverflowed;
+      hasOverflowed = true;
+      return isFirst;
     }
     return code == Code.COMPACTED || code == Code.FUTURE_REVISION;
   }
@@ -173,9 +165,9 @@ final class QueueReader {
     }
     // The pages have no values, so they cannot disprove an earlier finding of large values.
     boolean mayBeLarge =
-        isLarge || overflows > 0 || recipes.foreignKeys().of(id) == Finding.LARGE_VALUES;
+        isLarge || hasOverflowed || recipes.foreignKeys().of(id) == Finding.LARGE_VALUES;
     List<KeyValue> found = new ArrayList<>();
-    return readPages(range, revision, found, 0)
+    return scan(range, revision, found)
         .thenCompose(
             allKeys -> {
               report(allKeys - found.size(), mayBeLarge);
@@ -186,7 +178,7 @@ final class QueueReader {
   /** Reads one key in the same way as the pages. The result is empty unless it is a contender's. */
   CompletableFuture<List<KeyValue>> readAsPage(Bytes key, Revision revision) {
     List<KeyValue> found = new ArrayList<>();
-    return readPages(KeyRange.key(key), revision, found, 0).thenApply(count -> found);
+    return scan(KeyRange.key(key), revision, found).thenApply(count -> found);
   }
 
   private static long valueBytes(List<KeyValue> keys) {
@@ -204,30 +196,25 @@ final class QueueReader {
   }
 
   /**
-   * Adds the contenders in {@code rest} to {@code queue}. Returns {@code keysRead} plus the number
-   * of keys in {@code rest}, including foreign keys.
+   * Adds the contenders in {@code keys} to {@code queue}. Returns the number of all keys in that
+   * range, including foreign keys.
    */
-  private CompletableFuture<Integer> readPages(
-      KeyRange rest, Revision revision, List<KeyValue> queue, int keysRead) {
-    // The first overflow is normally that of the first read. Each further one shrinks the pages.
-    int pageKeys = PAGE_KEYS >> (3 * Math.max(0, overflows - 1));
-    return reads
-        .apply(rest, get -> get.revision(revision).keysOnly().limit(pageKeys))
+  private CompletableFuture<Long> scan(KeyRange keys, Revision revision, List<KeyValue> queue) {
+    return calls
+        .send(kv -> kv.scan(keys, scan -> scan.revision(revision).keysOnly().pageSize(PAGE_KEYS)))
+        .thenCompose(first -> addPages(first, queue, 0));
+  }
+
+  private CompletableFuture<Long> addPages(ScanPage page, List<KeyValue> queue, long keysRead) {
+    long total = keysRead + page.kvs().size();
+    return withLeases(page.kvs(), page.revision())
         .thenCompose(
-            page ->
-                withLeases(page.kvs(), revision)
-                    .thenCompose(
-                        keys -> {
-                          queue.addAll(role.queue(keys));
-                          int total = keysRead + page.kvs().size();
-                          return page.more()
-                              ? readPages(
-                                  new KeyRange(afterLast(page.kvs()), rest.end()),
-                                  revision,
-                                  queue,
-                                  total)
-                              : completedFuture(total);
-                        }));
+            keys -> {
+              queue.addAll(role.queue(keys));
+              return page.isLast()
+                  ? completedFuture(total)
+                  : calls.send(kv -> page.next()).thenCompose(next -> addPages(next, queue, total));
+            });
   }
 
   /**
@@ -241,8 +228,8 @@ final class QueueReader {
     if (possible.isEmpty() || page.stream().anyMatch(kv -> !kv.lease().isNone())) {
       return completedFuture(possible);
     }
-    return reads
-        .apply(
+    return calls
+        .get(
             new KeyRange(possible.get(0).key(), afterLast(possible)),
             get -> get.revision(revision).keysOnly().sort(SortTarget.VALUE, SortOrder.ASCEND))
         .thenApply(RangeResult::kvs);
@@ -255,8 +242,8 @@ final class QueueReader {
   private CompletableFuture<List<KeyValue>> addValues(
       List<KeyValue> queue, Revision revision, int values) {
     if (Math.min(values, queue.size()) > 1 && isUncrowded()) {
-      return reads
-          .apply(range, get -> get.revision(revision))
+      return calls
+          .get(range, get -> get.revision(revision))
           .thenApply(whole -> role.queue(whole.kvs()));
     }
     List<KeyValue> all = new ArrayList<>(queue);
@@ -266,8 +253,7 @@ final class QueueReader {
       done =
           done.thenCompose(
                   same ->
-                      reads.apply(
-                          KeyRange.key(all.get(index).key()), get -> get.revision(revision)))
+                      calls.get(KeyRange.key(all.get(index).key()), get -> get.revision(revision)))
               .thenApply(
                   found -> {
                     found.kvs().forEach(kv -> all.set(index, kv));

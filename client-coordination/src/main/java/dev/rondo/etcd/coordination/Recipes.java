@@ -190,11 +190,16 @@ record Recipes(
    * but the call continues.
    */
   <T> T await(CompletableFuture<T> result, String operation) {
+    return await(result, operation, WriteOutcome.UNKNOWN);
+  }
+
+  /** Like {@link #await(CompletableFuture, String)}, with the outcome to report if interrupted. */
+  <T> T await(CompletableFuture<T> result, String operation, WriteOutcome outcome) {
     try {
       return scheduler().get(result);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EtcdException.of(Code.CANCELLED, WriteOutcome.UNKNOWN, operation, "interrupted", e);
+      throw EtcdException.of(Code.CANCELLED, outcome, operation, "interrupted", e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException failure
           ? failure

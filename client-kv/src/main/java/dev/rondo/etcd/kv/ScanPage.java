@@ -1,15 +1,19 @@
 package dev.rondo.etcd.kv;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Operations;
-import dev.rondo.etcd.kv.range.PageSize;
+import dev.rondo.etcd.kv.range.RangeCursor;
 import dev.rondo.etcd.kv.range.RangeReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * One page of an asynchronous scan over a large range; see {@link AsyncKvClient#scan}. A page is
@@ -32,37 +36,31 @@ public final class ScanPage {
   private static final String OPERATION = "scan";
 
   private final RangeReader reader;
-  private final ScanOptions options;
   private final RangeReader.Page page;
 
-  private ScanPage(RangeReader reader, ScanOptions options, RangeReader.Page page) {
+  private ScanPage(RangeReader reader, RangeReader.Page page) {
     this.reader = reader;
-    this.options = options;
     this.page = page;
   }
 
   /** Reads the first page of {@code range}. */
   static CompletableFuture<ScanPage> read(
       Calls calls, Namespace namespace, KeyRange range, ScanOptions options) {
-    return read(
-        new RangeReader(calls, namespace, OPERATION),
-        range,
-        options.revision,
-        PageSize.first(options.pageSize),
-        options);
+    var withValues = new RangeReader(calls, namespace, OPERATION);
+    RangeReader reader = options.isKeysOnly ? withValues.keysOnly() : withValues;
+    RangeCursor start = reader.start(range, options.revision, options.pageSize);
+    return observed(reader, steps -> steps.read(start));
   }
 
-  private static CompletableFuture<ScanPage> read(
-      RangeReader reader, KeyRange range, Revision revision, PageSize size, ScanOptions options) {
+  private static CompletableFuture<ScanPage> observed(
+      RangeReader reader, Function<RangeReader, CompletableFuture<RangeReader.Page>> read) {
     return reader
         .calls()
         .observe(
             OPERATION,
             steps ->
                 Operations.map(
-                    OPERATION,
-                    reader.with(steps).read(range, revision, size, options.isKeysOnly),
-                    page -> new ScanPage(reader, options, page)));
+                    OPERATION, read.apply(reader.with(steps)), page -> new ScanPage(reader, page)));
   }
 
   /** Returns the keys of this page, in key order. */
@@ -86,12 +84,29 @@ public final class ScanPage {
    * @throws IllegalStateException if this is the last page
    */
   public CompletableFuture<ScanPage> next() {
-    KeyRange rest = page.rest();
-    if (rest == null) {
+    if (isLast()) {
       throw new IllegalStateException(
           "next must not be called on the last page of a scan; check isLast() first");
     }
-    return read(reader, rest, page.revision(), page.nextSize(), options);
+    return observed(reader, this::readNext);
+  }
+
+  /**
+   * A page with unexpectedly large values can take longer than the timeout on a slow network. So if
+   * no outage explains a timeout, this method tries once more with fewer keys.
+   */
+  private CompletableFuture<RangeReader.Page> readNext(RangeReader steps) {
+    RangeCursor rest = page.rest();
+    CompletableFuture<RangeReader.Page> next = steps.read(rest);
+    return Operations.chain(
+        OPERATION,
+        next,
+        (read, failure) ->
+            hasCode(failure, Code.DEADLINE_EXCEEDED)
+                    && rest.size().keys() > 1
+                    && steps.calls().outageReason().isEmpty()
+                ? steps.read(rest.with(rest.size().afterTimeout()))
+                : next);
   }
 
   @Override

@@ -9,7 +9,8 @@ public enum CacheState {
   /**
    * No member has recently confirmed that the cache is up to date. The cache stays readable, but
    * changes may arrive late or not at all. {@link KeyCache#staleness} tells you how old the
-   * contents may be.
+   * contents may be. A cache that is reloading becomes stale once compactions have interrupted the
+   * reload twice.
    *
    * <p>A typed cache is also stale while it returns a key's last good value in place of a value
    * that it cannot decode.

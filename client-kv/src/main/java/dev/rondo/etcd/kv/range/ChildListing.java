@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.range;
 
 import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -12,7 +13,6 @@ import dev.rondo.etcd.api.internal.KeyText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
-import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.kv.range.RangeReader.Page;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>etcd has no such request, so this class reads keys-only pages at one revision. If a page ends
  * among the descendants of a child, the next page starts after the last of those descendants.
- * {@link UnlistedKeys} keeps the requested ranges small enough for etcd to count quickly.
  *
  * <p>Each step starts when the previous page has arrived, so the fields need no lock.
  */
@@ -47,55 +46,30 @@ public final class ChildListing extends OperationFuture<List<String>> {
    */
   private static final long KEYS_PER_KNOWN_CHILD = 2;
 
-  private static final PageSize FIRST_PAGE =
-      PageSize.first(Integer.MAX_VALUE).atMost(KEYS_PER_RECENT_CHILD);
-
-  /**
-   * A range with up to this many keys is never split. etcd counts them in about a millisecond,
-   * which is no more than the extra request would take.
-   */
-  private static final long MIN_KEYS_TO_SPLIT = 10_000;
-
-  /**
-   * A range is split only if it has this many times more keys than the next page. etcd counts about
-   * this many keys in the time that it takes to read one.
-   */
-  private static final long COUNTED_KEYS_PER_READ_KEY = 20;
-
-  /**
-   * How often a listing starts again because its revision has been compacted. If that keeps
-   * happening, an error that says so is more useful than a timeout.
-   */
-  private static final int MAX_RESTARTS = 3;
-
   private final RangeReader reader;
-  private final SharedDeadline deadline;
   private final Bytes prefix;
   private final List<String> names = new ArrayList<>();
   private Runnable onEnd = () -> {}; // lets a graceful close continue
-  private UnlistedKeys unlisted;
-  private PageSize pageSize = FIRST_PAGE;
   private int restarts;
   private Bytes lastName = Bytes.EMPTY;
   private Revision revision = Revision.NONE; // until the first page has arrived
 
   private ChildListing(Calls calls, Namespace namespace, Bytes prefix) {
     super(OPERATION, WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
-    this.reader = new RangeReader(calls, namespace, OPERATION);
-    this.deadline = new SharedDeadline(calls.followUp(), OPERATION);
+    this.reader = new RangeReader(calls.followUp(), namespace, OPERATION).keysOnly();
     this.prefix = prefix;
-    this.unlisted = new UnlistedKeys(prefix);
   }
 
   /** Starts to list the children of {@code prefix}, which is relative to the namespace. */
   public static CompletableFuture<List<String>> start(
       Calls calls, Namespace namespace, Bytes prefix) {
-    return calls.observe(OPERATION, steps -> new ChildListing(steps, namespace, prefix).begin());
+    return calls.observe(
+        OPERATION, steps -> new ChildListing(steps, namespace, prefix).begin(steps));
   }
 
-  private ChildListing begin() {
+  private ChildListing begin(Calls calls) {
     try {
-      onEnd = reader.calls().begin(OPERATION);
+      onEnd = calls.begin(OPERATION);
     } catch (EtcdException closed) {
       end(null, closed);
       return this;
@@ -108,14 +82,15 @@ public final class ChildListing extends OperationFuture<List<String>> {
     names.clear();
     lastName = Bytes.EMPTY;
     revision = Revision.NONE;
-    unlisted = new UnlistedKeys(prefix);
-    pageSize = FIRST_PAGE;
-    readNextPage();
+    readPage(reader.start(KeyRange.prefix(prefix), Revision.NONE, Integer.MAX_VALUE), 1);
   }
 
-  private void readNextPage() {
-    RangeReader timed = reader.with(deadline.calls());
-    var page = timed.read(unlisted.first(), revision, pageSize, /* isKeysOnly= */ true);
+  /** Reads the page at {@code cursor}, after a page with this many new children. */
+  private void readPage(RangeCursor cursor, int newChildren) {
+    long limit =
+        Math.max(
+            KEYS_PER_RECENT_CHILD * Math.max(1, newChildren), KEYS_PER_KNOWN_CHILD * names.size());
+    CompletableFuture<Page> page = reader.read(cursor.with(cursor.size().atMost(limit)));
     var unused = step(page).whenComplete(this::pageEnded);
   }
 
@@ -135,7 +110,7 @@ public final class ChildListing extends OperationFuture<List<String>> {
 
   /** The caller has not chosen the revision, so a listing at a newer revision is just as good. */
   private void restartAfterCompaction(@Nullable Throwable compacted) {
-    if (++restarts > MAX_RESTARTS) {
+    if (++restarts > RangeReader.MAX_RESTARTS) {
       throw EtcdException.of(
           Code.COMPACTED,
           WriteOutcome.NOT_APPLIED,
@@ -158,26 +133,15 @@ public final class ChildListing extends OperationFuture<List<String>> {
         lastName = name;
       }
     }
-    unlisted.advanceTo(page.rest());
-    if (!page.isLast()) {
-      planNextPage(page, names.size() - before);
-    }
-    if (unlisted.isEmpty()) {
+    boolean hasDescendants = !lastName.isEmpty() && lastName.at(lastName.size() - 1) == SEPARATOR;
+    RangeCursor rest =
+        hasDescendants && !page.isLast()
+            ? page.rest().skipping(KeyRange.prefix(prefix.append(lastName)))
+            : page.rest();
+    if (rest.isAtEnd()) {
       finish(List.copyOf(names), null);
     } else {
-      readNextPage();
-    }
-  }
-
-  /** Chooses the size and the range of the next request after a page that was full. */
-  private void planNextPage(Page page, int newChildren) {
-    long limit =
-        Math.max(
-            KEYS_PER_RECENT_CHILD * Math.max(1, newChildren), KEYS_PER_KNOWN_CHILD * names.size());
-    pageSize = page.nextSize().atMost(limit);
-    if (!lastName.isEmpty() && lastName.at(lastName.size() - 1) == SEPARATOR) {
-      long affordable = Math.max(MIN_KEYS_TO_SPLIT, COUNTED_KEYS_PER_READ_KEY * pageSize.keys());
-      unlisted.skipDescendants(lastName, /* shouldSplit= */ page.count() > affordable);
+      readPage(rest, names.size() - before);
     }
   }
 
@@ -208,10 +172,5 @@ public final class ChildListing extends OperationFuture<List<String>> {
   private void finish(@Nullable List<String> result, @Nullable Throwable failure) {
     end(result, failure);
     onEnd.run();
-  }
-
-  @Override
-  public long nanosLeft() {
-    return deadline.nanosLeft();
   }
 }

@@ -36,6 +36,15 @@ public final class KeyRanges {
     return one.contains(other.start()) || other.contains(one.start());
   }
 
+  /** Returns the keys that are in both ranges, which must {@linkplain #overlap overlap}. */
+  static KeyRange common(KeyRange one, KeyRange other) {
+    KeyRange both = one;
+    for (KeyRange outside : minus(one, other)) {
+      both = minus(both, outside).get(0);
+    }
+    return both;
+  }
+
   /** Returns the part of {@code range} before {@code key}, if there is one. */
   public static Optional<KeyRange> before(KeyRange range, Bytes key) {
     return minus(range, KeyRange.from(key)).stream().findAny();

@@ -6,9 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Decides how many keys to request for the next page of a large range. etcd counts all remaining
- * keys for each page, so small pages are expensive. Pages therefore grow for as long as they arrive
- * quickly and fit into memory. Immutable.
+ * Decides how many keys to request for the next page of a large range, and how many pages to
+ * request at the same time. Immutable.
  *
  * @param keys the maximum number of keys in the next page
  * @param maxKeys the maximum number of keys in any page
@@ -22,10 +21,17 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
   private static final int FIRST = 100;
 
   /**
-   * The maximum number of keys in a page, which depends on the heap size. While a page is being
-   * converted, each key takes about 400 bytes of heap, however short the key is.
+   * The most keys whose values one request may make etcd load. etcd cannot limit a response by its
+   * size, and the size of earlier values says nothing about the next ones, so only this number
+   * bounds the memory that a page takes in etcd.
    */
-  private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 2048;
+  static final int MAX_LOADED_KEYS = 400;
+
+  /** The most keys in a page that etcd serves from its index, without loading any value. */
+  static final int MAX_INDEXED_KEYS = 2_000;
+
+  /** How many pages are requested at the same time, to make up for their small size. */
+  private static final int CONCURRENT_REQUESTS = 3;
 
   /** The target for the longest time that the transfer of a page should take. */
   private static final Duration MAX_TIME = Duration.ofMillis(250);
@@ -46,7 +52,7 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
   private static final Duration UNMEASURED = Duration.ofDays(1);
 
   /** Returns the size of the first page. */
-  public static PageSize first(int maxKeys) {
+  static PageSize first(int maxKeys) {
     return new PageSize(Math.min(FIRST, maxKeys), maxKeys, maxKeys, UNMEASURED);
   }
 
@@ -58,15 +64,26 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
    * @param wantedBytes the target for the maximum size of the next response
    */
   PageSize after(List<KeyValue> page, Duration took, long bytes, long wantedBytes) {
+    if (page.isEmpty()) {
+      return this;
+    }
     Duration base = Durations.min(took, shortest);
     long transfer = Math.max(1, took.minus(base).toNanos());
     long small = Math.min(keys, SMALL_BYTES * page.size() / Math.max(1, bytes));
     long inTime = Math.max(small, MAX_TIME.toNanos() * page.size() / transfer);
-    long inMemory = Math.min(MAX_KEYS, wantedBytes * page.size() / Math.max(1, bytes));
+    long inMemory = wantedBytes * page.size() / Math.max(1, bytes);
     double raised = Math.min(maxKeys, ceiling * CEILING_GROWTH);
     long grown = Math.min((long) raised, (long) MAX_GROWTH * keys);
     long next = Math.min(grown, Math.min(inTime, inMemory));
     return new PageSize((int) Math.max(1, next), maxKeys, raised, base);
+  }
+
+  /**
+   * Returns how many pages to request at the same time. If pages have had to shrink because they
+   * were large or slow, concurrent pages would not arrive any sooner.
+   */
+  int concurrentRequests() {
+    return keys == maxKeys ? CONCURRENT_REQUESTS : 1;
   }
 
   /**
@@ -88,6 +105,6 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
    * could time out again and again.
    */
   public PageSize afterTimeout() {
-    return new PageSize(Math.max(1, Math.min(FIRST, keys / 2)), maxKeys, ceiling, UNMEASURED);
+    return new PageSize(Math.max(1, Math.min(FIRST / 2, keys / 2)), maxKeys, ceiling, UNMEASURED);
   }
 }

@@ -15,51 +15,59 @@ import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.range.RangeCursor.Response;
+import dev.rondo.etcd.kv.range.RangeCursor.Round;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads large ranges page by page, all pages at one revision. Used by scans, by caches, and by
- * watches that missed changes. Immutable.
+ * Reads large ranges page by page, all pages at one revision. Used by scans, caches, resyncs of
+ * watches and {@code children}. A {@link RangeCursor} holds the position of a read. Immutable.
  */
 public final class RangeReader {
   /**
-   * The maximum size of the response for a page with more than one key. The client aims at half of
-   * the limit when it chooses the number of keys, because values differ in size.
+   * How often a read whose revision the client has chosen starts again because etcd has compacted
+   * that revision. If that keeps happening, an error that says so is more useful than more reads.
    */
-  private static final int MAX_PAGE_BYTES = 16 << 20;
+  public static final int MAX_RESTARTS = 3;
+
+  /** The target for the size of a page, if the heap allows it. */
+  private static final int PAGE_BYTES = 8 << 20;
 
   /**
    * A page of a range.
    *
    * @param header the response header
-   * @param revision the revision at which this page was read; the remaining pages must be read at
-   *     the same revision
    * @param kvs the keys in this page, in key order
-   * @param count the total number of keys in this page and all remaining pages
-   * @param rest the part of the range that comes after this page; null on the last page
-   * @param nextSize the size of the next page
+   * @param rest the position after this page
    */
-  public record Page(
-      ResponseHeader header,
-      Revision revision,
-      List<KeyValue> kvs,
-      long count,
-      @Nullable KeyRange rest,
-      PageSize nextSize) {
+  public record Page(ResponseHeader header, List<KeyValue> kvs, RangeCursor rest) {
+    /** Returns the revision at which all pages are read. */
+    public Revision revision() {
+      return rest.revision();
+    }
+
+    /** Returns the number of keys in the pages that follow. */
+    public long remaining() {
+      return rest.remaining().orElseThrow();
+    }
+
     /** Returns whether this is the last page. */
     public boolean isLast() {
-      return rest == null;
+      return rest.isAtEnd();
     }
   }
 
   private final Calls calls;
   private final Namespace namespace;
   private final Rpc<RangeRequest, RangeResponse> rpc;
+  private final boolean isKeysOnly;
 
   /**
    * Creates a reader.
@@ -67,6 +75,11 @@ public final class RangeReader {
    * @param operation the name of the operation in exceptions
    */
   public RangeReader(Calls calls, Namespace namespace, String operation) {
+    this(calls, namespace, operation, false);
+  }
+
+  private RangeReader(Calls calls, Namespace namespace, String operation, boolean isKeysOnly) {
+    this.isKeysOnly = isKeysOnly;
     this.calls = calls;
     this.namespace = namespace;
     this.rpc = Rpcs.Kv.GET.named(operation);
@@ -79,21 +92,83 @@ public final class RangeReader {
 
   /** Returns a copy of this reader that sends its requests through {@code others}. */
   public RangeReader with(Calls others) {
-    return new RangeReader(others, namespace, rpc.operation());
+    return new RangeReader(others, namespace, rpc.operation(), isKeysOnly);
+  }
+
+  /** Returns a copy of this reader whose pages have no values. */
+  public RangeReader keysOnly() {
+    return new RangeReader(calls, namespace, rpc.operation(), true);
   }
 
   /**
-   * Reads the first page of {@code range}. To read the next page, call this method with the
-   * {@linkplain Page#rest rest} of the previous page.
-   *
-   * <p>If the response is too large, the page is read again with fewer keys. So the read fails with
-   * {@code RESPONSE_TOO_LARGE} only if a single key with its value is too large.
+   * Returns the position at the start of {@code range}.
    *
    * @param revision the revision to read at, or {@link Revision#NONE} for the newest
-   * @param isKeysOnly whether to omit the values
+   * @param maxKeys the caller's own limit on the number of keys in a page
    */
-  public CompletableFuture<Page> read(
-      KeyRange range, Revision revision, PageSize size, boolean isKeysOnly) {
+  public RangeCursor start(KeyRange range, Revision revision, int maxKeys) {
+    // etcd reads a page of keys from its index since 3.7, the release that also checks gets.
+    boolean isIndexed = isKeysOnly && calls.doAllMembersCheckGets();
+    int safe = isIndexed ? PageSize.MAX_INDEXED_KEYS : PageSize.MAX_LOADED_KEYS;
+    return RangeCursor.start(range, revision, PageSize.first(Math.min(maxKeys, safe)));
+  }
+
+  /**
+   * Reads the page at {@code cursor}, which must not be at the end. Only the last page can be
+   * empty. Each request has the full timeout, and none is left running when the future completes.
+   *
+   * <p>If a response is too large, the page is read again with fewer keys. So the read fails with
+   * {@code RESPONSE_TOO_LARGE} only if a single key with its value is too large.
+   */
+  public CompletableFuture<Page> read(RangeCursor cursor) {
+    if (cursor.first() instanceof Response page) {
+      return CompletableFuture.completedFuture(checked(page, cursor.after(page)));
+    }
+    Round round = cursor.nextRound(wantedPageBytes());
+    List<CompletableFuture<Response>> sent =
+        round.ranges().stream()
+            .map(range -> send(range.keys(), cursor.revision(), cursor.size()))
+            .toList();
+    CompletableFuture<Page> page = collect(round, sent, new HashMap<>(), 0);
+    var unused = page.whenComplete((read, failure) -> sent.forEach(each -> each.cancel(false)));
+    return page;
+  }
+
+  /**
+   * Waits for the responses of a round from {@code index} on, and then reads the page. If a request
+   * for a later page has failed, its range stays unread, because the caller may never get that far.
+   */
+  private CompletableFuture<Page> collect(
+      Round round,
+      List<CompletableFuture<Response>> sent,
+      Map<UnreadRange, Response> responses,
+      int index) {
+    if (index == sent.size()) {
+      return read(round.cursor().after(responses));
+    }
+    return Operations.chain(
+        rpc.operation(),
+        sent.get(index),
+        (response, failure) -> {
+          if (response != null) {
+            responses.put(round.ranges().get(index), response);
+          } else if (index == 0) {
+            return CompletableFuture.failedFuture(Objects.requireNonNull(failure));
+          }
+          return collect(round, sent, responses, index + 1);
+        });
+  }
+
+  /** Returns the page, unless it ends a read that has missed some of the keys that etcd counted. */
+  private Page checked(Response page, RangeCursor rest) {
+    if (rest.isAtEnd() && rest.remaining().orElse(0) != 0) {
+      throw MalformedResponse.exception(
+          rpc.operation(), "the pages do not add up to the number of keys in the range");
+    }
+    return new Page(page.header(), page.kvs(), rest);
+  }
+
+  private CompletableFuture<Response> send(KeyRange range, Revision revision, PageSize size) {
     RangeRequest request =
         request(namespace, range)
             .setLimit(size.keys())
@@ -102,19 +177,27 @@ public final class RangeReader {
             .build();
     long start = calls.scheduler().nanoTime();
     var limited = size.keys() > 1 ? rpc.limitedTo(maxPageBytes()) : rpc;
-    CompletableFuture<Page> page =
-        calls.call(limited, request, response -> page(range, revision, response, size, start));
+    CompletableFuture<Response> sent =
+        calls.call(limited, request, response -> convert(response, size, start));
     return Operations.chain(
         rpc.operation(),
-        page,
+        sent,
         (read, failure) ->
-            read == null && hasCode(failure, Code.RESPONSE_TOO_LARGE) && size.keys() > 1
-                ? read(range, revision, size.afterTooLarge(), isKeysOnly)
-                : page);
+            hasCode(failure, Code.RESPONSE_TOO_LARGE) && size.keys() > 1
+                ? send(range, revision, size.afterTooLarge())
+                : sent);
   }
 
+  /**
+   * Returns the size above which a page is rejected. It is as high as the heap allows, because etcd
+   * has already done its work for a rejected page, and would have to do it again.
+   */
   private int maxPageBytes() {
-    return Math.min(MAX_PAGE_BYTES, calls.affordableResponseBytes());
+    return Math.max(1, calls.affordableResponseBytes() / 2);
+  }
+
+  private int wantedPageBytes() {
+    return Math.min(PAGE_BYTES, maxPageBytes() / 2);
   }
 
   /** Returns the size of a key and its value, in bytes. */
@@ -130,22 +213,20 @@ public final class RangeReader {
         .setRangeEnd(Wire.bytes(keys.end()));
   }
 
-  private Page page(
-      KeyRange range, Revision asked, RangeResponse response, PageSize size, long start) {
+  private Response convert(RangeResponse response, PageSize size, long start) {
     Duration took = calls.scheduler().since(start);
-    Revision revision = revisionOf(response, asked);
     List<KeyValue> kvs =
         response.getKvsList().stream()
             .map(kv -> namespace.removePrefix(Wire.keyValue(kv), rpc.operation()))
             .toList();
-    KeyRange rest = response.getMore() ? after(kvs, range) : null;
-    return new Page(
-        Wire.header(response.getHeader()),
-        revision,
-        kvs,
-        response.getCount(),
-        rest,
-        size.after(kvs, took, response.getSerializedSize(), maxPageBytes() / 2));
+    boolean hasMore = response.getMore();
+    if (hasMore && kvs.isEmpty()) {
+      throw MalformedResponse.exception(rpc.operation(), "a page without keys is not the last one");
+    }
+    long count = hasMore ? Math.max(response.getCount(), kvs.size() + 1L) : kvs.size();
+    int bytes = response.getSerializedSize();
+    PageSize next = size.after(kvs, took, bytes, wantedPageBytes());
+    return new Response(Wire.header(response.getHeader()), kvs, hasMore, count, bytes, next);
   }
 
   private static Revision revisionOf(RangeResponse response, Revision asked) {
@@ -153,22 +234,11 @@ public final class RangeReader {
   }
 
   /**
-   * Returns the rest of {@code range}. It starts with the last key plus a zero byte, which is the
-   * next possible key.
-   */
-  private KeyRange after(List<KeyValue> kvs, KeyRange range) {
-    if (kvs.isEmpty()) {
-      throw MalformedResponse.exception(rpc.operation(), "a page without keys is not the last one");
-    }
-    return new KeyRange(KeyRanges.successor(kvs.get(kvs.size() - 1).key()), range.end());
-  }
-
-  /**
    * Reads at most one key, without its value. Fails if the caller has no permission to read the
    * range.
    */
   public CompletableFuture<Page> readAnyKey(KeyRange range) {
-    return read(range, Revision.NONE, PageSize.first(1), true);
+    return keysOnly().read(start(range, Revision.NONE, 1));
   }
 
   /**
@@ -213,12 +283,7 @@ public final class RangeReader {
    * @param count the total number of keys in the range, which reveals deletes when it is compared
    *     with the earlier number
    */
-  record Changes(Revision revision, boolean hasPuts, long count) {
-    /** Combines this summary with that of another range, which was read at the same revision. */
-    Changes plus(Changes other) {
-      return new Changes(revision, hasPuts || other.hasPuts, count + other.count);
-    }
-  }
+  record Changes(Revision revision, boolean hasPuts, long count) {}
 
   /**
    * Reads a summary of how a range has changed since revision {@code then}.

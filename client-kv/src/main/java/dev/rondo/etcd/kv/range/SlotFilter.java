@@ -9,6 +9,11 @@ import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.kv.range.RangeReader.Page;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -20,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  * relative to the namespace. Immutable.
  */
 public final class SlotFilter {
+  /** How much data one check for changes may cover. etcd before 3.7 loads all of it. */
+  private static final long MAX_CHECKED_BYTES = 16 << 20;
+
   private final RangeReader reader;
   private final String operation;
+  private final KeyRange range;
   private final @Nullable KeyRange slots; // null if nothing is hidden
   private final List<KeyRange> parts; // the parts of the range before and after the slots
 
@@ -33,6 +42,7 @@ public final class SlotFilter {
   public SlotFilter(Calls calls, Namespace namespace, KeyRange range, String operation) {
     this.reader = new RangeReader(calls, namespace, operation);
     this.operation = operation;
+    this.range = range;
     KeyRange whole = namespace.addPrefix(range);
     KeyRange allSlots = calls.writeSettings().slots();
     if (KeyRanges.overlap(whole, allSlots) && !KeyRanges.minus(whole, allSlots).isEmpty()) {
@@ -57,56 +67,37 @@ public final class SlotFilter {
         : items.stream().filter(item -> !hole.contains(key.apply(item))).toList();
   }
 
+  /** Returns the position at the start of the range, at the newest revision. */
+  public RangeCursor start(int maxKeys) {
+    return reader.start(range, Revision.NONE, maxKeys);
+  }
+
   /**
-   * Reads the next page. The page's keys and its count both exclude the slots, so a page may be
-   * empty even if it is not the last one.
+   * Reads the next page. The page's keys and the number of remaining keys both exclude the slots,
+   * so the first page may be empty even if it is not the last one.
    *
-   * @param rest the whole range for the first page, and otherwise the rest of the previous page
-   * @param revision the revision to read at, or {@link Revision#NONE} for the newest
-   * @param timeout the timeout for reading this page, which replaces the call timeout
+   * @param timeout the timeout for each request, which replaces the call timeout
    */
-  public CompletableFuture<Page> read(
-      KeyRange rest, Revision revision, PageSize size, Duration timeout) {
-    Calls timed =
-        reader.calls().with(reader.calls().settings().with(call -> call.timeout(timeout)));
-    CompletableFuture<Page> page = reader.with(timed).read(rest, revision, size, false);
+  public CompletableFuture<Page> read(RangeCursor cursor, Duration timeout) {
+    CompletableFuture<Page> page = reader.with(reader.calls().within(timeout)).read(cursor);
     KeyRange hole = slots;
     return hole == null
         ? page
         : Operations.thenCall(operation, page, read -> withoutSlots(read, hole));
   }
 
+  /** Only the first page needs a request here, because it removes the slots from the cursor. */
   private CompletableFuture<Page> withoutSlots(Page page, KeyRange hole) {
-    KeyRange rest = page.rest();
-    if (rest == null || !KeyRanges.overlap(rest, hole)) {
-      return CompletableFuture.completedFuture(
-          filter(page, rest, page.count() - page.kvs().size()));
+    List<KeyValue> kvs = keep(page.kvs(), KeyValue::key);
+    if (page.isLast() || !page.rest().willRead(hole)) {
+      return CompletableFuture.completedFuture(new Page(page.header(), kvs, page.rest()));
     }
-    List<KeyRange> left = KeyRanges.minus(rest, hole);
-    if (left.isEmpty()) {
-      return CompletableFuture.completedFuture(filter(page, null, 0));
-    }
-    if (left.size() == 1) {
-      return Operations.map(
-          operation,
-          reader.count(left.get(0), page.revision()),
-          remaining -> filter(page, left.get(0), remaining));
-    }
+    Bytes last = page.kvs().get(page.kvs().size() - 1).key();
+    KeyRange unread = KeyRanges.after(KeyRanges.common(range, hole), last).orElseThrow();
     return Operations.map(
         operation,
-        reader.count(hole, page.revision()),
-        hidden -> filter(page, rest, page.count() - page.kvs().size() - hidden));
-  }
-
-  private Page filter(Page page, @Nullable KeyRange rest, long remaining) {
-    List<KeyValue> kvs = keep(page.kvs(), KeyValue::key);
-    return new Page(
-        page.header(),
-        page.revision(),
-        kvs,
-        kvs.size() + remaining,
-        remaining == 0 ? null : rest,
-        page.nextSize());
+        reader.count(unread, page.revision()),
+        hidden -> new Page(page.header(), kvs, page.rest().skipping(hole, hidden)));
   }
 
   /**
@@ -114,25 +105,44 @@ public final class SlotFilter {
    * revision at which it was checked. Otherwise returns {@link Revision#NONE}. The range counts as
    * unchanged if no key has a later mod revision and the number of keys is the same.
    *
-   * @param count the number of keys at revision {@code then}
+   * @param known the keys at revision {@code then}, in key order
    */
-  public CompletableFuture<Revision> unchangedUntil(Revision then, long count) {
-    CompletableFuture<RangeReader.Changes> changes =
-        reader.changesAfter(parts.get(0), then, Revision.NONE);
-    if (parts.size() > 1) {
-      changes =
-          Operations.thenCall(
-              operation,
-              changes,
-              first ->
-                  Operations.map(
-                      operation,
-                      reader.changesAfter(parts.get(1), then, first.revision()),
-                      first::plus));
-    }
-    return Operations.map(
+  public CompletableFuture<Revision> unchangedUntil(Revision then, Collection<KeyValue> known) {
+    return unchangedUntil(then, known.size(), divide(known).iterator(), Revision.NONE);
+  }
+
+  private CompletableFuture<Revision> unchangedUntil(
+      Revision then, long count, Iterator<KeyRange> unchecked, Revision revision) {
+    return Operations.thenCall(
         operation,
-        changes,
-        found -> !found.hasPuts() && found.count() == count ? found.revision() : Revision.NONE);
+        reader.changesAfter(unchecked.next(), then, revision),
+        found -> {
+          if (!found.hasPuts() && unchecked.hasNext()) {
+            return unchangedUntil(then, count - found.count(), unchecked, found.revision());
+          }
+          boolean isUnchanged = !found.hasPuts() && found.count() == count;
+          return CompletableFuture.completedFuture(isUnchanged ? found.revision() : Revision.NONE);
+        });
+  }
+
+  /** Divides the range, without the slots, so that a check of one part loads a bounded amount. */
+  private List<KeyRange> divide(Collection<KeyValue> known) {
+    Deque<KeyRange> left = new ArrayDeque<>(parts);
+    List<KeyRange> divided = new ArrayList<>();
+    long bytes = 0;
+    for (KeyValue kv : known) {
+      if (bytes >= MAX_CHECKED_BYTES) {
+        while (!left.element().contains(kv.key())) {
+          divided.add(left.remove());
+        }
+        KeyRange part = left.remove();
+        KeyRanges.before(part, kv.key()).ifPresent(divided::add);
+        left.push(new KeyRange(kv.key(), part.end()));
+        bytes = 0;
+      }
+      bytes += RangeReader.size(kv);
+    }
+    divided.addAll(left);
+    return divided;
   }
 }

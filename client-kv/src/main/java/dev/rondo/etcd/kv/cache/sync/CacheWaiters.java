@@ -176,7 +176,7 @@ final class CacheWaiters {
    * cache advances to etcd's revision. If it has, the watch will deliver the changes.
    */
   private void read(TreeSnapshot now) {
-    CompletableFuture<Revision> asked = range.unchangedUntil(now.revision(), now.keys().size());
+    CompletableFuture<Revision> asked = range.unchangedUntil(now.revision(), now.keys().values());
     read = asked;
     var unused =
         asked.whenComplete(

@@ -88,8 +88,6 @@ public final class WatchedKeyCache implements KeyCache {
     this.range = range;
     this.options = options;
     Calls background = calls.background();
-    // A high event limit lets a large range arrive in few pages. The buffer's byte limit still
-    // applies.
     var how =
         WatchOptions.of(
             watched -> watched.currentFirst().progressNotify().bufferEvents(MAX_BUFFERED_EVENTS));
@@ -274,7 +272,10 @@ public final class WatchedKeyCache implements KeyCache {
 
   private CacheState state(WatchState ofWatch, boolean isLoading) {
     return switch (ofWatch) {
-      case STARTING, RESYNCING -> isLoading ? CacheState.LOADING : CacheState.RELOADING;
+      case STARTING, RESYNCING ->
+          isLoading
+              ? CacheState.LOADING
+              : isReloadTooSlow() ? CacheState.STALE : CacheState.RELOADING;
       case ACTIVE, BEHIND ->
           contents.mirrorOutdatedFor().isPresent() ? CacheState.STALE : CacheState.ACTIVE;
       case STALE -> CacheState.STALE;
@@ -282,6 +283,11 @@ public final class WatchedKeyCache implements KeyCache {
       case ENDED -> CacheState.ENDED;
       case CLOSED -> CacheState.CLOSED;
     };
+  }
+
+  /** Returns whether compactions have repeatedly interrupted the current reload. */
+  private boolean isReloadTooSlow() {
+    return lastFailure().filter(failure -> failure.code() == Code.COMPACTED).isPresent();
   }
 
   @Override
@@ -384,7 +390,7 @@ public final class WatchedKeyCache implements KeyCache {
         contents.advance(first.revision());
       }
       waiters.wake();
-      if (contents.mirrorOutdatedFor().isPresent() != wasOutdated) {
+      if (contents.mirrorOutdatedFor().isPresent() != wasOutdated || isReloadTooSlow()) {
         stateRechecks.forEach(Runnable::run);
       }
     }

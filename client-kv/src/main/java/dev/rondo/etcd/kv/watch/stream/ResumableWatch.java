@@ -4,10 +4,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
@@ -127,13 +129,18 @@ final class ResumableWatch implements WatchBuffer.Owner {
   void start() {
     if (!delivery.isClosed()) {
       if (!keepsTrying) {
-        attempts.startDeadline(manager.tasks(), late -> end(new WatchEnd.Refused(late)));
+        startDeadline();
       }
       manager.add(this);
       if (keepsTrying && !isOver()) {
         attempts.handOut();
       }
     }
+  }
+
+  private void startDeadline() {
+    attempts.stopDeadline();
+    attempts.startDeadline(manager.tasks(), late -> end(new WatchEnd.Refused(late)));
   }
 
   /** Called when the watch was added to a stream. */
@@ -447,6 +454,39 @@ final class ResumableWatch implements WatchBuffer.Owner {
     }
   }
 
+  /**
+   * Called before the second and each later restart of a resync. Returns whether the resync should
+   * restart, and otherwise ends the watch.
+   *
+   * @param cause why the latest attempt could not read its remaining pages
+   */
+  boolean resyncKeepsFailing(int restarts, EtcdException cause) {
+    EtcdException failure =
+        EtcdException.of(
+            Code.COMPACTED,
+            WriteOutcome.NOT_APPLIED,
+            "watch",
+            "etcd compacted its history during each of "
+                + restarts
+                + " attempts to read the range. Let etcd keep more history, or use a smaller range"
+                + " or a faster listener",
+            cause);
+    if (restarts > RangeReader.MAX_RESTARTS && !(attempts.isHandedOut() && isRondosOwn())) {
+      end(new WatchEnd.Refused(failure));
+      return false;
+    }
+    attempts.recordLoadFailure(failure);
+    if (restarts == 2) {
+      log.warn("the watch or cache of {} is stale: {}", range.keys(), failure.reason());
+    }
+    return true;
+  }
+
+  /** Returns whether this is the watch of a cache, a lock or a leader election. */
+  private boolean isRondosOwn() {
+    return delivery.isForCache() || range.calls().settings().hasUnmergedWatches();
+  }
+
   private void warnIfLoginRefused(@Nullable EtcdException failure) {
     if (failure != null && attempts.waitsForCredentials(failure.code())) {
       manager.loginRefused(failure);
@@ -466,6 +506,9 @@ final class ResumableWatch implements WatchBuffer.Owner {
     boolean isTaken = delivery.buffer().offer(page, header);
     if (!delivery.hasListener()) {
       attempts.handOut(); // the application needs the watch in order to consume the pages
+    }
+    if (!page.isLast()) {
+      startDeadline(); // each page has its own timeout, so that a range of any size can be read
     }
     return isTaken;
   }

@@ -147,9 +147,8 @@ final class WatchAttempts {
   }
 
   /**
-   * Records why a watch that {@linkplain RevisionListener#keepsTrying keeps trying} could not read
-   * or watch its range. Returns whether the error code differs from the code of the previous
-   * failure.
+   * Records why a watch that keeps trying could not read or watch its range. Returns whether the
+   * error code differs from the code of the previous failure.
    */
   boolean recordLoadFailure(EtcdException failure) {
     EtcdException before = loadFailure;

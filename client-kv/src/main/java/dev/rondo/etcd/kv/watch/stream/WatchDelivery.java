@@ -72,6 +72,10 @@ final class WatchDelivery {
     return listener != null;
   }
 
+  boolean isForCache() {
+    return listener instanceof RevisionListener;
+  }
+
   /** See {@link RevisionListener#keepsTrying}. */
   boolean keepsTrying() {
     return listener instanceof RevisionListener cache && cache.keepsTrying();

@@ -127,7 +127,7 @@ class KeyCacheTest {
 
     assertThat(cache.snapshot().map()).hasSize(7_000);
     assertThat(cache.revision()).isEqualTo(Revision.of(2));
-    assertThat(server.reads).hasSizeBetween(3, 9);
+    assertThat(server.reads).hasSizeBetween(7_000 / 400, 2 * 7_000 / 400);
     assertThat(server.reads.get(0).getRevision()).isZero();
     assertThat(server.reads.subList(1, server.reads.size()))
         .allMatch(read -> read.getRevision() == 2);
