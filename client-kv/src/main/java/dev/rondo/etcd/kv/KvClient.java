@@ -606,9 +606,9 @@ public class KvClient {
    *
    * <p>The client reads no values. To find a child, it fetches the first keys under that child, and
    * skips the rest. The amount of data is therefore limited by the number of children, however many
-   * keys are under them. The listing may need several requests, which share one call timeout. If
-   * its revision is compacted meanwhile, the listing starts again, up to three times. The user
-   * needs the permission to read the whole prefix.
+   * keys are under them. The listing may need several requests, each of which has the full call
+   * timeout. If its revision is compacted meanwhile, the listing starts again, up to three times.
+   * The user needs the permission to read the whole prefix.
    *
    * @param prefix should end with a slash, because the client does not add one. With the prefix
    *     {@code app}, the rest of the key {@code app/name} is {@code /name}, so the child is listed
@@ -838,9 +838,8 @@ public class KvClient {
    *
    * @param options sets the maximum size of the cache, and whether to open it without waiting for
    *     etcd
-   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the cache is not ready within the
-   *     call timeout, which covers all pages together, or with another code if etcd rejects the
-   *     read or the watch
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if a page of the range does not
+   *     arrive within the call timeout, or with another code if etcd rejects the read or the watch
    * @throws dev.rondo.etcd.kv.cache.CacheEndedException if the range exceeds the maximum size
    */
   public KeyCache cache(KeyRange range, Consumer<CacheOptions> options) {

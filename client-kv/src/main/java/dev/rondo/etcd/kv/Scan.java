@@ -13,7 +13,7 @@ import java.util.stream.StreamSupport;
 /**
  * An iterable over a large range of keys, as returned by {@link KvClient#scan}. It returns the keys
  * in key order, and reads all of them at the same revision. The first page is read when the scan is
- * created, and each further page when the iteration reaches it.
+ * created, and the other pages as the iteration approaches them.
  *
  * <pre>{@code
  * Scan orders = kv.scan(KeyRange.prefix("orders/"));

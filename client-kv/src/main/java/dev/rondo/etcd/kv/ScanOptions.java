@@ -16,10 +16,12 @@ public final class ScanOptions {
   ScanOptions() {}
 
   /**
-   * Sets the maximum number of keys in a page. By default, the client adapts the page size so that
-   * transferring a page takes about 250 ms, up to about 8 MiB per page, or less if the heap is
-   * small. Small pages make a scan slow, because etcd counts all remaining keys in the range for
-   * each page.
+   * Sets the maximum number of keys in a page. The client reads smaller pages if the values are
+   * large or the network is slow.
+   *
+   * <p>The default is 400, which protects etcd from running out of memory if small values are
+   * followed by large ones. Larger pages make a scan faster, but set them only if you know that all
+   * values in the range are small: etcd may have to load the values of three full pages at once.
    *
    * @param pageSize at least 1
    */
@@ -29,6 +31,10 @@ public final class ScanOptions {
     }
     this.pageSize = pageSize;
     return this;
+  }
+
+  boolean isPageSizeSet() {
+    return pageSize != Integer.MAX_VALUE;
   }
 
   /** Returns the keys without their values. etcd 3.7 and later also omit the lease IDs. */
@@ -56,6 +62,6 @@ public final class ScanOptions {
   @Override
   public String toString() {
     return "ScanOptions[pageSize=%s, keysOnly=%s, revision=%s]"
-        .formatted(pageSize == Integer.MAX_VALUE ? "automatic" : pageSize, isKeysOnly, revision);
+        .formatted(isPageSizeSet() ? pageSize : "automatic", isKeysOnly, revision);
   }
 }

@@ -48,7 +48,8 @@ public final class ScanPage {
       Calls calls, Namespace namespace, KeyRange range, ScanOptions options) {
     var withValues = new RangeReader(calls, namespace, OPERATION);
     RangeReader reader = options.isKeysOnly ? withValues.keysOnly() : withValues;
-    RangeCursor start = reader.start(range, options.revision, options.pageSize);
+    int maxKeys = options.isPageSizeSet() ? options.pageSize : reader.safePageKeys();
+    RangeCursor start = RangeCursor.start(range, options.revision, maxKeys);
     return observed(reader, steps -> steps.read(start));
   }
 

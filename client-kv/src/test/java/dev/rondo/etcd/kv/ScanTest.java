@@ -10,6 +10,8 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.kv.watch.stream.FakeWatchServer;
+import dev.rondo.etcd.kv.watch.stream.ModelStore;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.simulation.member.LoneStore;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -18,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
@@ -232,6 +236,64 @@ class ScanTest {
             EtcdException.class,
             failure -> assertThat(failure.code()).isEqualTo(Code.MALFORMED_RESPONSE))
         .hasMessageStartingWith("scan: a page without keys is not the last one");
+  }
+
+  /** Returns a client for 10,000 keys, whose server's responses pass through {@code server}. */
+  private KvClient clientOfManyKeys(BiFunction<RangeRequest, RangeResponse, RangeResponse> server) {
+    ModelStore store = new ModelStore();
+    store.put(IntStream.range(0, 10_000).mapToObj("k%04d"::formatted).toArray(String[]::new));
+    Function<Object, Object> answer =
+        request -> {
+          RangeRequest read = (RangeRequest) request;
+          asked.add(read);
+          return server.apply(read, store.answer(read));
+        };
+    return new KvClient(new FakeKvCalls(answer), Namespace.ROOT, Guards.NONE);
+  }
+
+  @Test
+  void asksForAtMost400ValuesUnlessThePageSizeIsSet() {
+    KvClient many = clientOfManyKeys((request, response) -> response);
+
+    assertThat(many.scan(KeyRange.all())).hasSize(10_000);
+    assertThat(asked).extracting(RangeRequest::getLimit).containsOnly(100L, 400L);
+
+    assertThat(many.scan(KeyRange.all(), scan -> scan.pageSize(1_000))).hasSize(10_000);
+    assertThat(asked.get(asked.size() - 1).getLimit()).isEqualTo(1_000);
+  }
+
+  @Test
+  void returnsAllKeysBeforeAPageThatCannotBeRead() {
+    KvClient many =
+        clientOfManyKeys(
+            (request, response) -> {
+              if (response.getKvsList().stream()
+                  .anyMatch(found -> found.getKey().equals(Samples.utf8("k7000")))) {
+                throw FakeWatchServer.failure(Code.RESPONSE_TOO_LARGE);
+              }
+              return response;
+            });
+    List<KeyValue> seen = new ArrayList<>();
+
+    assertThatThrownBy(() -> many.scan(KeyRange.all()).forEach(seen::add))
+        .isInstanceOfSatisfying(
+            EtcdException.class,
+            failure -> assertThat(failure.code()).isEqualTo(Code.RESPONSE_TOO_LARGE));
+    assertThat(seen).hasSize(7_000);
+  }
+
+  /** Older versions of kine derive a prefix from the range end, and so miss keys in a section. */
+  @Test
+  void failsInsteadOfSkippingKeysIfTheServerSupportsOnlyPrefixes() {
+    KvClient many =
+        clientOfManyKeys(
+            (request, response) ->
+                request.getRangeEnd().equals(Samples.utf8("l"))
+                    ? response
+                    : response.toBuilder().clearKvs().clearCount().clearMore().build());
+
+    assertThatThrownBy(() -> names(many.scan(KeyRange.prefix("k"))))
+        .hasMessageStartingWith("scan: the pages do not add up to the number of keys in the range");
   }
 
   @Test

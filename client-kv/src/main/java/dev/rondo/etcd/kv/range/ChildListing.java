@@ -2,10 +2,10 @@ package dev.rondo.etcd.kv.range;
 
 import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -82,7 +82,7 @@ public final class ChildListing extends OperationFuture<List<String>> {
     names.clear();
     lastName = Bytes.EMPTY;
     revision = Revision.NONE;
-    readPage(reader.start(KeyRange.prefix(prefix), Revision.NONE, Integer.MAX_VALUE), 1);
+    readPage(RangeCursor.start(KeyRange.prefix(prefix), Revision.NONE, reader.safePageKeys()), 1);
   }
 
   /** Reads the page at {@code cursor}, after a page with this many new children. */

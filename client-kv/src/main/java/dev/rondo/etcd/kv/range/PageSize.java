@@ -33,6 +33,17 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
   /** How many pages are requested at the same time, to make up for their small size. */
   private static final int CONCURRENT_REQUESTS = 3;
 
+  /**
+   * The most keys in a page, whatever the application has asked for. While a page is being
+   * converted, each key takes about 400 bytes of heap, however short the key is.
+   */
+  private static final long MAX_KEYS = Runtime.getRuntime().maxMemory() / 4096;
+
+  // The size of a section; see UnreadRange. Larger sections make etcd count more keys for each
+  // page. Smaller ones need more requests, because the last page of a section is not full.
+  private static final long MIN_SECTION_KEYS = 3_000;
+  private static final long SECTION_PAGES = 4;
+
   /** The target for the longest time that the transfer of a page should take. */
   private static final Duration MAX_TIME = Duration.ofMillis(250);
 
@@ -53,7 +64,8 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
 
   /** Returns the size of the first page. */
   static PageSize first(int maxKeys) {
-    return new PageSize(Math.min(FIRST, maxKeys), maxKeys, maxKeys, UNMEASURED);
+    int most = (int) Math.min(maxKeys, MAX_KEYS);
+    return new PageSize(Math.min(FIRST, most), most, most, UNMEASURED);
   }
 
   /**
@@ -84,6 +96,11 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
    */
   int concurrentRequests() {
     return keys == maxKeys ? CONCURRENT_REQUESTS : 1;
+  }
+
+  /** Returns the target for the number of keys in a {@linkplain UnreadRange section}. */
+  long sectionKeys() {
+    return Math.max(MIN_SECTION_KEYS, SECTION_PAGES * keys);
   }
 
   /**

@@ -23,12 +23,6 @@ public final class RangeCursor {
    */
   private static final int MAX_PAGES_AHEAD = 32;
 
-  /** A section with up to this many keys is not divided further. */
-  private static final long MAX_SECTION_KEYS = 3L * UnreadRange.SECTION_KEYS;
-
-  /** A read with up to this many keys left is not divided into sections at all. */
-  private static final long MAX_UNDIVIDED_KEYS = 2_000;
-
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   sealed interface Part permits UnreadRange, Response {}
@@ -68,9 +62,15 @@ public final class RangeCursor {
     return new RangeCursor(others, revision, size, keys, isDivided || others.size() > 1);
   }
 
-  /** Returns the cursor at the start of {@code range}; see {@link RangeReader#start}. */
-  static RangeCursor start(KeyRange range, Revision revision, PageSize size) {
-    return new RangeCursor(List.of(UnreadRange.whole(range)), revision, size, UNKNOWN, false);
+  /**
+   * Returns the position at the start of {@code range}.
+   *
+   * @param revision the revision to read at, or {@link Revision#NONE} for the newest
+   * @param maxKeys the most keys in a page; see {@link RangeReader#safePageKeys}
+   */
+  public static RangeCursor start(KeyRange range, Revision revision, int maxKeys) {
+    return new RangeCursor(
+        List.of(UnreadRange.whole(range)), revision, PageSize.first(maxKeys), UNKNOWN, false);
   }
 
   /** Returns the revision of all pages. Until the first response, this can be {@code NONE}. */
@@ -172,7 +172,8 @@ public final class RangeCursor {
    */
   RangeCursor after(Map<UnreadRange, Response> responses) {
     Response first = Objects.requireNonNull(responses.get((UnreadRange) first()));
-    long sectionLimit = isDivided ? MAX_SECTION_KEYS : MAX_UNDIVIDED_KEYS;
+    long sectionKeys = size.sectionKeys();
+    long wideKeys = isDivided ? 2 * sectionKeys : sectionKeys; // a section may miss its target
     PageSize next = first.nextSize();
     List<Part> updated = new ArrayList<>();
     UnaryOperator<UnreadRange> correction = UnaryOperator.identity();
@@ -188,9 +189,9 @@ public final class RangeCursor {
           updated.add(response);
         }
         if (response.hasMore()) {
-          updated.add(range.after(response.kvs(), /* isWide= */ response.count() > sectionLimit));
+          updated.add(range.after(response.kvs(), response.count() > wideKeys, sectionKeys));
         }
-        correction = rest -> rest.following(range, response.count());
+        correction = rest -> rest.following(range, response.count(), sectionKeys);
         next = response.nextSize().keys() < next.keys() ? response.nextSize() : next;
       }
     }

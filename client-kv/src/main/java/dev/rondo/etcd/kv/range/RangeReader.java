@@ -100,17 +100,11 @@ public final class RangeReader {
     return new RangeReader(calls, namespace, rpc.operation(), true);
   }
 
-  /**
-   * Returns the position at the start of {@code range}.
-   *
-   * @param revision the revision to read at, or {@link Revision#NONE} for the newest
-   * @param maxKeys the caller's own limit on the number of keys in a page
-   */
-  public RangeCursor start(KeyRange range, Revision revision, int maxKeys) {
+  /** Returns the most keys that a page may have if nothing is known about their values. */
+  public int safePageKeys() {
     // etcd reads a page of keys from its index since 3.7, the release that also checks gets.
     boolean isIndexed = isKeysOnly && calls.doAllMembersCheckGets();
-    int safe = isIndexed ? PageSize.MAX_INDEXED_KEYS : PageSize.MAX_LOADED_KEYS;
-    return RangeCursor.start(range, revision, PageSize.first(Math.min(maxKeys, safe)));
+    return isIndexed ? PageSize.MAX_INDEXED_KEYS : PageSize.MAX_LOADED_KEYS;
   }
 
   /**
@@ -238,7 +232,7 @@ public final class RangeReader {
    * range.
    */
   public CompletableFuture<Page> readAnyKey(KeyRange range) {
-    return keysOnly().read(start(range, Revision.NONE, 1));
+    return keysOnly().read(RangeCursor.start(range, Revision.NONE, 1));
   }
 
   /**

@@ -69,7 +69,7 @@ public final class SlotFilter {
 
   /** Returns the position at the start of the range, at the newest revision. */
   public RangeCursor start(int maxKeys) {
-    return reader.start(range, Revision.NONE, maxKeys);
+    return RangeCursor.start(range, Revision.NONE, Math.min(maxKeys, reader.safePageKeys()));
   }
 
   /**

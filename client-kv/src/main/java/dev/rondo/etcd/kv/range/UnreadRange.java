@@ -20,12 +20,6 @@ import java.util.List;
  * @param isWide whether this part has so many keys that it must be read in sections
  */
 record UnreadRange(KeyRange keys, int depth, boolean isWide) implements RangeCursor.Part {
-  /**
-   * The target for the number of keys in a section. Larger sections make etcd count more keys for
-   * each page. Smaller ones need more requests, because the last page of a section is not full.
-   */
-  static final int SECTION_KEYS = 3_000;
-
   /** The most bits by which the next section widens after a section that had at least one key. */
   private static final int MAX_WIDENING = 3;
 
@@ -57,24 +51,27 @@ record UnreadRange(KeyRange keys, int depth, boolean isWide) implements RangeCur
     return section.isOpenEnded() ? Bytes.EMPTY : section.end();
   }
 
-  /** Returns what is left of this part after {@code page}, which must not be its last page. */
-  UnreadRange after(List<KeyValue> page, boolean isWide) {
+  /**
+   * Returns what is left of this part after {@code page}, which must not be its last page.
+   *
+   * @param sectionKeys the target for the number of keys in a section
+   */
+  UnreadRange after(List<KeyValue> page, boolean isWide, double sectionKeys) {
     Bytes last = page.get(page.size() - 1).key();
     var rest = new KeyRange(KeyRanges.successor(last), keys.end());
-    return isWide
-        ? wide(rest, commonBits(keys.start(), last) - log2(SECTION_KEYS / (double) page.size()) + 1)
-        : whole(rest);
+    int depthOfPage = commonBits(keys.start(), last) + 1;
+    return isWide ? wide(rest, depthOfPage - log2(sectionKeys / page.size())) : whole(rest);
   }
 
   /** Returns this part with a better depth, now that the section before it has been counted. */
-  UnreadRange following(UnreadRange section, long count) {
+  UnreadRange following(UnreadRange section, long count, double sectionKeys) {
     if (!isWide || section.depth == 0) {
       return this;
     }
     if (count == 0) { // halve the depth's distance to the top, to cross any gap in a few steps
       return wide(keys, Math.min(section.depth - MAX_WIDENING, (section.depth + top(keys)) / 2));
     }
-    return wide(keys, section.depth + Math.max(-MAX_WIDENING, log2(count / (double) SECTION_KEYS)));
+    return wide(keys, section.depth + Math.max(-MAX_WIDENING, log2(count / sectionKeys)));
   }
 
   /** Returns what is left of this part without the keys in {@code hole}. */

@@ -52,7 +52,8 @@ public interface WatchEnd {
   record TooLarge(Revision revision) implements WatchEnd {}
 
   /**
-   * etcd has rejected the watch permanently, for example because the user lacks a permission.
+   * etcd has rejected the watch permanently, for example because the user lacks a permission, or
+   * because compactions keep interrupting a {@linkplain WatchEvent.Resynced resync}.
    *
    * @param failure the error, which says why etcd rejected the watch
    */

@@ -134,7 +134,8 @@ public interface WatchEvent {
    * copy when {@code isFirst} is true, and then add the keys of each page.
    *
    * <p>If etcd compacts {@code revision} before the last page has been read, the watch starts over
-   * with a new first page at a later revision.
+   * with a new first page at a later revision. After three such restarts, the next compaction ends
+   * the watch with {@link WatchEnd.Refused}.
    *
    * @param revision the revision at which the range was read, which is the same for all pages
    * @param kvs the key-value pairs of this page; may be empty

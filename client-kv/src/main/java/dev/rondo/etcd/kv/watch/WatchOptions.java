@@ -71,8 +71,7 @@ public final class WatchOptions {
    * then all later changes. This option implies {@link #resyncWhenCompacted()}.
    *
    * <p>If the watch has a listener, the call that starts the watch completes only after the
-   * listener has processed all pages. The time that this takes counts towards the timeout of that
-   * call.
+   * listener has processed all pages. The timeout of that call starts again with each page.
    */
   public WatchOptions currentFirst() {
     return currentFirst(true);

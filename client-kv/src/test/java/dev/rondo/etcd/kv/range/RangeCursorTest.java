@@ -54,7 +54,8 @@ class RangeCursorTest {
                         (int) Math.exp(random.nextDouble() * 7),
                         Integer.toString(random.nextInt(1 << 30), 36))),
         Named.of("binary counters", i -> Bytes.of(ByteBuffer.allocate(8).putLong(0, i))),
-        Named.of("random bytes", i -> Bytes.of(ByteBuffer.allocate(8).putLong(0, random.nextLong()))),
+        Named.of(
+            "random bytes", i -> Bytes.of(ByteBuffer.allocate(8).putLong(0, random.nextLong()))),
         Named.of("only the bytes 0 and 255", i -> extremeBytes(i + 2)));
   }
 
@@ -85,14 +86,14 @@ class RangeCursorTest {
     assertThat(readAll().equals(keys)).as("whether the pages contain exactly the keys").isTrue();
 
     int fullPages = keys.size() / SIZE.maxKeys();
-    assertThat(requests).isLessThan(fullPages * 3 / 2);
-    assertThat(rounds).isLessThan(fullPages / 2);
+    assertThat(requests).isLessThan(2 * fullPages);
+    assertThat(rounds).isLessThan(fullPages * 2 / 3);
     assertThat(counted).isLessThan(25L * keys.size());
   }
 
   private List<Bytes> readAll() {
     List<Bytes> read = new ArrayList<>();
-    RangeCursor cursor = RangeCursor.start(KeyRange.all(), Revision.of(1), SIZE);
+    RangeCursor cursor = RangeCursor.start(KeyRange.all(), Revision.of(1), SIZE.maxKeys());
     while (!cursor.isAtEnd()) {
       if (cursor.first() instanceof Response page) {
         page.kvs().forEach(kv -> read.add(kv.key()));

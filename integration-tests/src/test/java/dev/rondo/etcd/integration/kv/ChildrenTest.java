@@ -133,7 +133,7 @@ class ChildrenTest {
     assertThat(kv.children("flat/")).hasSize(10_000).isSorted();
 
     assertThat(pages.keys()).isEqualTo(10_000);
-    assertThat(pages.count()).isLessThan(10);
+    assertThat(pages.count()).isLessThan(2 * 10_000 / 400);
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.cache.CacheBatch;
@@ -23,6 +24,7 @@ import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.range.SlotFilter;
 import dev.rondo.etcd.kv.watch.stream.FakeWatchServer;
 import dev.rondo.etcd.kv.watch.stream.ModelStore;
 import dev.rondo.etcd.kv.watch.stream.WatchFixture;
@@ -117,6 +119,25 @@ class KeyCacheTest {
     cache.snapshot().map().firstEntry();
 
     assertThat(server.reads).hasSize(reads);
+  }
+
+  @Test
+  void checksALargeRangeForChangesInParts() {
+    String padding = "x".repeat(1 << 20);
+    store.put(IntStream.range(10, 30).mapToObj(i -> i + padding).toArray(String[]::new));
+    var filter = new SlotFilter(server, Namespace.ROOT, KeyRange.prefix(""), "cache");
+    List<KeyValue> known = store.state().values().stream().map(Wire::keyValue).toList();
+    store.skip(1);
+
+    assertThat(filter.unchangedUntil(Revision.of(2), known)).isCompletedWithValue(Revision.of(3));
+    assertThat(server.reads)
+        .hasSizeGreaterThan(2)
+        .allMatch(read -> store.answer(read).getCount() <= 8);
+
+    store.delete(29 + padding);
+    assertThat(filter.unchangedUntil(Revision.of(2), known)).isCompletedWithValue(Revision.NONE);
+    store.put(29 + padding);
+    assertThat(filter.unchangedUntil(Revision.of(2), known)).isCompletedWithValue(Revision.NONE);
   }
 
   @Test

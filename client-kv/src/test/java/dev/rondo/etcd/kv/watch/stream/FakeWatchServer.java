@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -53,6 +55,8 @@ public final class FakeWatchServer extends FakeCalls {
   public final ModelStore store = new ModelStore();
   public final List<FakeWatchStream> fakeWatchStreams = new ArrayList<>();
   public final List<RangeRequest> reads = new ArrayList<>();
+  CallSettings settings = CallSettings.DEFAULT;
+  Consumer<RangeRequest> beforeRead = read -> {};
   // The next reads fail with these exceptions, one each.
   public final Deque<EtcdException> readFailures = new ArrayDeque<>();
   int maxTokenRenewals = TokenRejection.MAX_TOKEN_RENEWALS;
@@ -430,6 +434,7 @@ public final class FakeWatchServer extends FakeCalls {
       return CompletableFuture.completedFuture(result.apply(status));
     }
     reads.add(read);
+    beforeRead.accept(read);
     EtcdException failure = readFailures.poll();
     if (failure == null && read.getRevision() > 0 && read.getRevision() < store.compacted()) {
       failure = failure(Code.COMPACTED);
@@ -442,5 +447,10 @@ public final class FakeWatchServer extends FakeCalls {
     RangeResponse answer = store.answer(read, last);
     history().observe(history().latest(), answer.getHeader(), true);
     return readsAnswered.thenApply(now -> result.apply((R) answer));
+  }
+
+  @Override
+  public CallSettings settings() {
+    return settings;
   }
 }

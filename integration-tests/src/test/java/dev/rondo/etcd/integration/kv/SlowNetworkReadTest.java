@@ -1,0 +1,54 @@
+package dev.rondo.etcd.integration.kv;
+
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
+import java.time.Duration;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Reads ranges that take several times the call timeout to arrive. */
+@Timeout(180)
+@FullRun.Heavy
+class SlowNetworkReadTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  @AutoClose private final EtcdCluster cluster = EtcdBackend.any().cluster().proxied().start();
+  @AutoClose private final Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
+  private final KvClient kv = etcd.kv().with(call -> call.timeout(TIMEOUT));
+
+  private void put(int keys, IntFunction<String> value) {
+    etcd.kv()
+        .putAll(IntStream.range(0, keys).boxed().collect(toMap("%05d"::formatted, value::apply)));
+  }
+
+  @Test
+  void aCacheAndAListingSucceedIfEachPageArrivesWithinTheTimeout() {
+    put(60_000, i -> "");
+    cluster.member(0).delayClients(Duration.ofMillis(200));
+
+    try (KeyCache cache = kv.cache(KeyRange.all())) {
+      assertThat(cache.snapshot().map()).hasSize(60_000);
+    }
+    assertThat(kv.children("")).hasSize(60_000);
+  }
+
+  @Test
+  void aScanAsksForFewerKeysIfUnexpectedlyLargeValuesTimeOut() {
+    String large = "x".repeat(30_000);
+    put(900, i -> i < 500 ? "" : large);
+    cluster.member(0).proxy().limit(3_000_000);
+
+    assertThat(kv.scan(KeyRange.all()).stream().count()).isEqualTo(900);
+  }
+}
