@@ -19,8 +19,11 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +122,16 @@ class HiddenSlotsTest {
       assertThatContentsAre(KeyRange.from("slots/2"), pageSize, "y", "z");
       assertThatContentsAre(KeyRange.interval("d", "x"), pageSize);
     }
+  }
+
+  @Test
+  void aSnapshotThatIsReadInSectionsSkipsTheSlotsBetweenThem() {
+    Map<String, String> keys = new TreeMap<>();
+    IntStream.range(0, 8_000).forEach(i -> keys.put((i % 2 == 0 ? "a/" : "z/") + i, ""));
+    plain.putAll(keys);
+    IntStream.range(0, 3).forEach(i -> member.kv().put(folder + "slots/" + i, ""));
+
+    assertThatContentsAre(KeyRange.all(), 1_000, keys.keySet().toArray(String[]::new));
   }
 
   private void assertThatContentsAre(KeyRange range, int pageSize, String... keys) {

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -55,7 +54,6 @@ public final class FakeWatchServer extends FakeCalls {
   public final ModelStore store = new ModelStore();
   public final List<FakeWatchStream> fakeWatchStreams = new ArrayList<>();
   public final List<RangeRequest> reads = new ArrayList<>();
-  CallSettings settings = CallSettings.DEFAULT;
   Consumer<RangeRequest> beforeRead = read -> {};
   // The next reads fail with these exceptions, one each.
   public final Deque<EtcdException> readFailures = new ArrayDeque<>();
@@ -447,10 +445,5 @@ public final class FakeWatchServer extends FakeCalls {
     RangeResponse answer = store.answer(read, last);
     history().observe(history().latest(), answer.getHeader(), true);
     return readsAnswered.thenApply(now -> result.apply((R) answer));
-  }
-
-  @Override
-  public CallSettings settings() {
-    return settings;
   }
 }

@@ -139,7 +139,7 @@ class ResyncRestartsTest {
 
   @Test
   void theWatchOfALockKeepsTrying() {
-    given.server.settings = given.server.settings.with(call -> call.unmergedWatches());
+    given.server.settings(given.server.settings().with(call -> call.unmergedWatches()));
     Watch watch = given.watch(heard, options -> options.resyncWhenCompacted());
     compactBeforeSecondPages(6);
 
