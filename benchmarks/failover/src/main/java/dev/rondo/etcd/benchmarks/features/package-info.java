@@ -1,4 +1,4 @@
-/** Measures exactly-once writes, locks and large ranges, each with a benchmark of its own. */
+/** Measures exactly-once writes and locks, each with a benchmark of its own. */
 @NullMarked
 package dev.rondo.etcd.benchmarks.features;
 

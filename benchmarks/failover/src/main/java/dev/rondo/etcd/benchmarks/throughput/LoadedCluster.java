@@ -3,6 +3,7 @@ package dev.rondo.etcd.benchmarks.throughput;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.benchmarks.load.DataSet;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.setup.MemberMetrics;
 import dev.rondo.etcd.benchmarks.setup.SyncedDisks;
@@ -11,8 +12,13 @@ import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -39,6 +45,38 @@ final class LoadedCluster implements AutoCloseable {
         .mapToObj(caller -> etcd.kv().async().put(Bytes.of(LoadShape.key(caller)), value))
         .toList()
         .forEach(CompletableFuture::join);
+  }
+
+  /** Writes the keys of a data set. */
+  void fill(DataSet data) {
+    Bytes value = Bytes.utf8(data.value());
+    Iterable<Map.Entry<Bytes, Bytes>> entries =
+        () ->
+            IntStream.range(0, data.size())
+                .mapToObj(i -> Map.entry(Bytes.utf8(data.key(i)), value))
+                .iterator();
+    etcd.kv().with(call -> call.timeout(Duration.ofMinutes(20))).putAll(entries);
+  }
+
+  /** Restarts all members, which frees the memory that earlier requests have left in them. */
+  void restart() {
+    cluster.members().forEach(EtcdMember::stop);
+    cluster.members().forEach(EtcdMember::restart);
+    cluster.awaitHealthy(Duration.ofMinutes(5));
+  }
+
+  /** Returns the anonymous resident memory of each member, in bytes. Needs Linux. */
+  long[] memory() {
+    return cluster.members().stream().mapToLong(LoadedCluster::memory).toArray();
+  }
+
+  private static long memory(EtcdMember member) {
+    try (var lines = Files.lines(Path.of("/proc/" + member.process().pid() + "/status"))) {
+      String line = lines.filter(each -> each.startsWith("RssAnon:")).findAny().orElseThrow();
+      return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the ids of the members, in the order of the endpoints. */

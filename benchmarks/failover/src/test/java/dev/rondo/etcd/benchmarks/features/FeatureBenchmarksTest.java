@@ -40,14 +40,4 @@ class FeatureBenchmarksTest {
         .contains("| 1 | 1 |", "| 3 | 64 |")
         .doesNotContain("| 0 |", "/ 0 ", "NaN");
   }
-
-  @Test
-  void measuresTheWaysToReadALargeRange() {
-    assertThat(new ScanBenchmark(List.of("--rounds=1", "--keys=300")).run())
-        .contains(
-            "| Rondo, `scan` |",
-            "| Rondo, `children` |",
-            "| Rondo, `cache` |",
-            "| stub, one `Range` |");
-  }
 }

@@ -1,6 +1,6 @@
 /**
- * The clients' side of the benchmark of throughput. Each process runs a {@link
- * dev.rondo.etcd.benchmarks.load.LoadWorker} with its own {@link
+ * The clients' side of the benchmarks {@code throughput} and {@code reads}. Each process runs a
+ * {@link dev.rondo.etcd.benchmarks.load.LoadWorker} with its own {@link
  * dev.rondo.etcd.benchmarks.load.LoadClient}.
  */
 @NullMarked

@@ -44,7 +44,7 @@ public final class IbmWatches implements WatchTarget {
     open.clear();
   }
 
-  private record Updates(Hearing hearing) implements StreamObserver<WatchUpdate> {
+  record Updates(Hearing hearing) implements StreamObserver<WatchUpdate> {
     @Override
     public void onNext(WatchUpdate update) {
       long bytes = 0;
