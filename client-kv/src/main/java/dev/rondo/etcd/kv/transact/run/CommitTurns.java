@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes conflicting transactions of the same connection take turns, in the order in which they
@@ -15,6 +16,10 @@ import java.util.concurrent.CompletableFuture;
  * fail. Transactions that do not conflict do not wait for each other. Thread-safe.
  *
  * <p>Turns are only an optimization. Correctness depends solely on the comparisons in each commit.
+ *
+ * <p>A turn that ends with a commit hands its {@link CommittedKeys} to the turns that begin next,
+ * but only to those that were already waiting when the commit was sent. For those, the commit is as
+ * good as a linearizable read, even if their function then only reads or throws an exception.
  */
 final class CommitTurns {
   /**
@@ -22,6 +27,12 @@ final class CommitTurns {
    * the waiting transactions for long.
    */
   private static final Duration MAX_TURN = Duration.ofSeconds(1);
+
+  /**
+   * How many turns in a row may skip their read. Another client can only commit if its read and its
+   * commit both fit between two of our commits, and without a read in between there is hardly time.
+   */
+  private static final int MAX_INHERITED_IN_A_ROW = 7;
 
   private final Scheduler scheduler;
 
@@ -37,10 +48,17 @@ final class CommitTurns {
         new ArrayList<>(); // turns waiting for this one; guarded by the CommitTurns
     private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile @Nullable CommittedKeys inherited;
+    private int inheritedInARow; // including this turn; guarded by the CommitTurns
 
     private Turn(long number, Footprint footprint) {
       this.number = number;
       this.footprint = footprint;
+    }
+
+    /** Returns what the previous turn has committed, if this turn may use it instead of a read. */
+    @Nullable CommittedKeys inherited() {
+      return inherited;
     }
 
     boolean isRunning() {
@@ -79,13 +97,31 @@ final class CommitTurns {
     return turn;
   }
 
+  /** Returns the number of turns that have been requested so far. */
+  synchronized long asked() {
+    return asked;
+  }
+
   /** Ends a turn, or withdraws it if it is still waiting. Calling this again has no effect. */
   void end(Turn turn) {
+    end(turn, null, 0);
+  }
+
+  /**
+   * Ends a turn after its commit.
+   *
+   * @param askedBefore the result of {@link #asked} before the commit was sent
+   */
+  void end(Turn turn, @Nullable CommittedKeys committed, long askedBefore) {
     List<Turn> free = new ArrayList<>();
     synchronized (this) {
       turns.remove(turn.number);
       for (Turn follower : turn.followers) {
         if (turns.containsKey(follower.number) && !follow(follower)) {
+          if (follower.number < askedBefore && turn.inheritedInARow < MAX_INHERITED_IN_A_ROW) {
+            follower.inherited = committed;
+            follower.inheritedInARow = turn.inheritedInARow + 1;
+          }
           free.add(follower);
         }
       }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -50,6 +51,11 @@ final class ReadSet {
 
   KeyRangeSet ranges() {
     return ranges;
+  }
+
+  /** Returns what etcd had stored for a key that has been read. */
+  Optional<KeyValue> stored(Bytes key) {
+    return Optional.ofNullable(stored.get(key));
   }
 
   /** Returns the keys that were read individually, rather than as part of a range. */

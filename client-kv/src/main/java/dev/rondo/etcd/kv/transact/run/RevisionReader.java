@@ -20,15 +20,17 @@ import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the reads of one transaction run, all at the same revision. That revision comes from the
- * cache that the run reads from, or else from the first response. Results are kept, so that reading
- * the same keys again needs no request.
+ * cache that the run reads from, from the previous commit, or else from the first response. Results
+ * are kept, so that reading the same keys again needs no request.
  */
 final class RevisionReader {
   private static final Rpc<RangeRequest, RangeResponse> GET =
@@ -75,6 +77,16 @@ final class RevisionReader {
       revision = snapshot.revision();
       cached = new CachedRange(range, snapshot);
     }
+  }
+
+  /** Adopts a revision, and the state of some keys at that revision, before the first read. */
+  void useKnown(Revision known, Map<Bytes, Optional<KeyValue>> keys) {
+    revision = known;
+    keys.forEach(
+        (key, state) -> {
+          loadedRanges.add(KeyRange.key(key));
+          state.ifPresent(kv -> loaded.put(key, kv));
+        });
   }
 
   boolean usesCache() {

@@ -193,6 +193,8 @@ public final class TransactCall<T extends @Nullable Object> {
    * call must first wait for its commit turn.
    */
   private Optional<TransactResult<T>> runUntilCommitted() {
+    CommitTurns.Turn awaited = turn;
+    CommittedKeys inherited = awaited == null ? null : awaited.inherited();
     while (true) {
       List<Bytes> previous = likelyKeys;
       if (previous == null) {
@@ -201,6 +203,10 @@ public final class TransactCall<T extends @Nullable Object> {
         steps.requireTimeToRun();
       }
       TransactionRun run = new TransactionRun(scope, steps, /* mayUseCache= */ previous == null);
+      if (inherited != null && previous != null) {
+        run.startFrom(inherited, previous);
+        inherited = null; // outdated if the function has to run again
+      }
       Optional<TransactResult<T>> read =
           run.execute(this::runCode, previous == null ? List.of() : previous);
       likelyKeys = run.singleKeysRead();
@@ -215,8 +221,13 @@ public final class TransactCall<T extends @Nullable Object> {
           steps.conflicted();
           return Optional.empty();
         }
+        long asked = turns.asked();
         Optional<Revision> committed = commit(request);
         if (committed.isPresent()) {
+          CommitTurns.Turn own = turn;
+          if (own != null) {
+            turns.end(own, run.committedAt(committed.get()), asked);
+          }
           return Optional.of(new TransactResult<>(read.get().value(), committed.get()));
         }
       }

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
@@ -16,7 +17,9 @@ import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -42,6 +45,44 @@ final class TransactionRun implements Transaction {
     this.store = new RevisionReader(scope, steps);
     this.mayUseCache = mayUseCache;
     this.knownAtStart = scope.calls().history().latest();
+  }
+
+  /**
+   * Makes this run read at the revision of an earlier commit, if that saves the request for {@code
+   * likelyKeys}. No other keys are taken from that commit, because only for {@code likelyKeys} has
+   * etcd checked this call's permission to read.
+   */
+  void startFrom(CommittedKeys committed, List<Bytes> likelyKeys) {
+    Map<Bytes, Optional<KeyValue>> known = new HashMap<>();
+    for (Bytes key : likelyKeys) {
+      Optional<KeyValue> state = committed.keys().get(scope.namespace().addPrefix(key));
+      if (state == null) {
+        return;
+      }
+      known.put(
+          key,
+          state.map(
+              kv ->
+                  new KeyValue(
+                      key,
+                      kv.value(),
+                      kv.createRevision(),
+                      kv.modRevision(),
+                      kv.version(),
+                      kv.lease())));
+    }
+    if (!known.isEmpty() && committed.epoch() == knownAtStart.epoch()) {
+      store.useKnown(committed.revision(), known);
+    }
+  }
+
+  /** Returns what this run's commit has proved by succeeding at {@code revision}. */
+  CommittedKeys committedAt(Revision revision) {
+    Map<Bytes, Optional<KeyValue>> keys = new HashMap<>();
+    for (Bytes key : reads.singleKeys()) {
+      keys.put(scope.namespace().addPrefix(key), writes.applyTo(key, reads.stored(key), revision));
+    }
+    return new CommittedKeys(knownAtStart.epoch(), revision, keys);
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Buffers the puts and deletes of one transaction run until the commit. */
@@ -44,6 +45,17 @@ final class WriteSet {
 
   Collection<KeyValue> putsIn(KeyRange range) {
     return KeyRangeSet.slice(puts, range).values();
+  }
+
+  /** Returns the state of a key after these writes have been committed at {@code revision}. */
+  Optional<KeyValue> applyTo(Bytes key, Optional<KeyValue> before, Revision revision) {
+    KeyValue put = puts.get(key);
+    if (put == null) {
+      return deletes.covers(KeyRange.key(key)) ? Optional.empty() : before;
+    }
+    Revision created = before.map(KeyValue::createRevision).orElse(revision);
+    long version = before.map(KeyValue::version).orElse(0L) + 1;
+    return Optional.of(new KeyValue(key, put.value(), created, revision, version, put.lease()));
   }
 
   List<RequestOp> operations(TransactScope scope) {

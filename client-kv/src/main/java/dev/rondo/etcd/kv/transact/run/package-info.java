@@ -7,6 +7,7 @@
  * <ul>
  *   <li>What does a commit compare? See {@code ReadSet}.
  *   <li>Why does a call wait? See {@code CommitTurns} and {@code RunQueue}.
+ *   <li>Why does a repeated run send no read? See {@code CommittedKeys}.
  * </ul>
  *
  * <p>For the reasons behind the design, see {@code docs/decisions/writes.md}.
