@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.recheck.LatePutSearch;
+import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -17,8 +18,9 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseTimeToLive;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +69,7 @@ final class LeftoverKeys {
   private final Consumer<List<Bytes>> onScan;
   private final Runnable onCopy;
   private final LatePutSearch latePuts;
-  private final Set<Long> unanswered = new LinkedHashSet<>(); // oldest first
+  private final Map<Long, Bytes> unanswered = new LinkedHashMap<>(); // oldest first
   private Releases recent = new Releases();
   private Releases earlier = new Releases();
   private Revision forgotten = Revision.NONE; // the latest release before those two sets
@@ -122,10 +124,10 @@ final class LeftoverKeys {
   }
 
   /** Records that a put of the released key with this number may still be applied. */
-  void expectLatePut(long number) {
-    unanswered.add(number);
+  void expectLatePut(long number, Bytes key) {
+    unanswered.put(number, key);
     if (unanswered.size() > MAX_UNANSWERED) {
-      unanswered.remove(unanswered.iterator().next());
+      unanswered.remove(unanswered.keySet().iterator().next());
     }
     latePuts.start();
   }
@@ -140,13 +142,31 @@ final class LeftoverKeys {
   }
 
   private boolean isLatePut(Bytes key) {
-    return unusedNumber.apply(key).stream().anyMatch(unanswered::contains);
+    return unusedNumber.apply(key).stream().anyMatch(unanswered::containsKey);
   }
 
+  /** Lists the lease's keys. If etcd denies that, deletes the late puts before it fails. */
   private CompletableFuture<List<Bytes>> list() {
     return leases
         .timeToLiveWithKeys(lease.id())
-        .thenApply(found -> found.map(LeaseTimeToLive::keys).orElse(List.of()));
+        .thenApply(found -> found.map(LeaseTimeToLive::keys).orElse(List.of()))
+        .exceptionallyCompose(
+            failure ->
+                deleteLatePutsIfDenied(failure)
+                    .thenCompose(none -> CompletableFuture.failedFuture(failure)));
+  }
+
+  /**
+   * etcd denies the listing if the application has attached a key that this user may not read.
+   * Reading the keys by name works even then, but costs etcd more.
+   */
+  private CompletableFuture<Void> deleteLatePutsIfDenied(Throwable failure) {
+    return expectsLatePuts()
+            && CompletionExceptions.unwrapped(failure) instanceof EtcdException known
+            && known.code() == Code.PERMISSION_DENIED
+        ? kv.getAll(List.copyOf(unanswered.values()))
+            .thenCompose(found -> checkAll(List.copyOf(found.keySet())))
+        : done();
   }
 
   /**
@@ -179,7 +199,7 @@ final class LeftoverKeys {
     }
     if (recent.numbers.contains(number.getAsLong())
         || earlier.numbers.contains(number.getAsLong())
-        || unanswered.contains(number.getAsLong())) {
+        || unanswered.containsKey(number.getAsLong())) {
       return kv.delete(key);
     }
     return kv.get(key)

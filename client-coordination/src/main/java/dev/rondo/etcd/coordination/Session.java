@@ -313,7 +313,7 @@ public final class Session implements AutoCloseable {
     queueKeys.remove(key.number());
     leftovers.released(key.number(), deleted);
     if (key.hasUnansweredPut()) {
-      leftovers.expectLatePut(key.number());
+      leftovers.expectLatePut(key.number(), key.key());
     }
   }
 

@@ -15,6 +15,14 @@ import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +35,36 @@ class UnansweredPutsTest extends TwoProcesses {
       RequestCounter.ofMessages(TxnRequest.class::isInstance);
   private final RequestCounter listings =
       RequestCounter.ofMessages(LeaseTimeToLiveRequest.class::isInstance);
+  private boolean isListingDenied;
+
+  /** etcd denies the listing if the lease has a key that the user may not read. */
+  private final ClientInterceptor denial =
+      new ClientInterceptor() {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(
+            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+          ClientCall<Q, R> call = next.newCall(method, options);
+          if (!isListingDenied || !method.getFullMethodName().endsWith("/LeaseTimeToLive")) {
+            return call;
+          }
+          return new SimpleForwardingClientCall<>(call) {
+            @Override
+            public void start(Listener<R> listener, Metadata headers) {
+              super.start(
+                  new Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                      listener.onClose(
+                          Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied"),
+                          trailers);
+                    }
+                  },
+                  headers);
+            }
+          };
+        }
+      };
+
   private final CoordinationClient stalled =
       CoordinationClient.over(
               cluster.connect(
@@ -36,6 +74,7 @@ class UnansweredPutsTest extends TwoProcesses {
                           GrpcTuning.builder()
                               .interceptor(transactions)
                               .interceptor(listings)
+                              .interceptor(denial)
                               .build())))
           .withTtl(ofMinutes(1));
   private final HeldLock keepsSessionBusy = stalled.lock("busy").acquire(FOREVER);
@@ -66,8 +105,16 @@ class UnansweredPutsTest extends TwoProcesses {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 1.2", "100, 12", "1200, 61"})
-  void aLatePutIsDeletedAndDoesNotEndTheSession(int secondsLate, double secondsToDeletion) {
+  @CsvSource({
+    "0, 1.2, false",
+    "100, 12, false",
+    "1200, 61, false",
+    "0, 1.2, true",
+    "1200, 61, true"
+  })
+  void aLatePutIsDeletedAndDoesNotEndTheSession(
+      int secondsLate, double secondsToDeletion, boolean isListingDenied) {
+    this.isListingDenied = isListingDenied;
     List<PutRequest> puts =
         transactions.messages().stream()
             .flatMap(sent -> ((TxnRequest) sent).getSuccessList().stream())
