@@ -204,7 +204,8 @@ public final class MemberPromotion<T> {
             return attemptLater(
                 notSent(Code.NOT_LEADER, "the leader may have changed. Try again", cause));
           }
-          if (calls.isAuthEnabled().isEmpty()) {
+          // A client with a password has no token either while it logs in again.
+          if (calls.isAuthEnabled().isEmpty() && !calls.hasAcceptedPassword()) {
             return send.apply(deadline.calls()); // works if authentication is disabled
           }
           throw notSent(

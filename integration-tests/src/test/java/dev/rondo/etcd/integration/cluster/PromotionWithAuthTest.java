@@ -21,6 +21,7 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.integration.Guarded;
@@ -32,6 +33,15 @@ import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -177,6 +187,70 @@ class PromotionWithAuthTest {
       assertThat(etcd.cluster().promoteWhenInSync(learner, PATIENCE, event -> {}).isLearner())
           .isFalse();
       assertNothingWasRejectedBy(leader);
+    }
+  }
+
+  @Test
+  void aClientThatIsReplacingItsTokenDoesNotPromoteThroughAFollower() {
+    HeldLogin held = new HeldLogin();
+    try (Guarded guarded = Guarded.start(twoVoters(AFFECTED).proxied());
+        Etcd etcd =
+            atFollower(guarded.cluster)
+                .user(ROOT, ROOT_PASSWORD)
+                .grpc(GrpcTuning.builder().interceptor(held).build())
+                .build()) {
+      MemberId learner = startLearner(guarded.cluster, etcd);
+      guarded.cluster.leader().proxy().refuse();
+      var promotion = etcd.cluster().with(call -> call.timeout(PATIENCE)).async().promote(learner);
+      await().until(PromotionWithAuthTest::isConnectingToTheLeader);
+      held.isArmed = true;
+      await().until(held.status::isDone);
+
+      etcd.auth().changePassword(ROOT, ROOT_PASSWORD); // invalidates the token
+      var unused = etcd.kv().async().get("key");
+      await().until(held.login::isDone);
+      held.status.join().run();
+
+      await().until(promotion::isDone);
+      assertThatThrownBy(promotion::join)
+          .hasMessageContaining("Add the leader to the client's endpoints");
+    }
+  }
+
+  /**
+   * Holds back the status response that follows the attempt to reach the leader, and later logins.
+   */
+  private static final class HeldLogin implements ClientInterceptor {
+    final CompletableFuture<Runnable> status = new CompletableFuture<>();
+    final CompletableFuture<Boolean> login = new CompletableFuture<>();
+    volatile boolean isArmed;
+
+    private boolean isLastStatus(String method, Status end) {
+      return isArmed && method.endsWith("/Status") && end.isOk() && !isConnectingToTheLeader();
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      String name = method.getFullMethodName();
+      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onClose(Status end, Metadata trailers) {
+                  Runnable close = () -> super.onClose(end, trailers);
+                  if (status.isDone() && name.endsWith("/Authenticate")) {
+                    login.complete(true);
+                  } else if (!(isLastStatus(name, end) && status.complete(close))) {
+                    close.run();
+                  }
+                }
+              },
+              headers);
+        }
+      };
     }
   }
 
