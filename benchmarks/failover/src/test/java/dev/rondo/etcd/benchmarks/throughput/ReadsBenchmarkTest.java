@@ -30,7 +30,8 @@ class ReadsBenchmarkTest {
   @Test
   void comparesGetsScansAndTransactionsWithThePeers() throws Exception {
     assertThat(run("--tables=speed,latency"))
-        .contains("| jetcd 0.8.7 | IBM 0.0.24 |", "| paged-scan | 2,500 × 100 B |", "| 64, bursts |")
+        .contains(
+            "| jetcd 0.8.7 | IBM 0.0.24 |", "| paged-scan | 2,500 × 100 B |", "| 64, bursts |")
         .doesNotContain("NaN", "|  |");
   }
 
