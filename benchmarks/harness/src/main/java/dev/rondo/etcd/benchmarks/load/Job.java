@@ -62,12 +62,12 @@ public record Job(Feature feature, DataSet data, int callers, Pace pace, Api api
 
   /** A call that blocks. */
   @FunctionalInterface
-  public interface BlockingCall extends Call {
+  public interface BlockingCall {
     int run() throws Exception;
 
-    @Override
-    default CompletableFuture<Integer> start() throws Exception {
-      return CompletableFuture.completedFuture(run());
+    /** Returns {@code call} as a {@link Call}. */
+    static Call of(BlockingCall call) {
+      return () -> CompletableFuture.completedFuture(call.run());
     }
   }
 

@@ -97,7 +97,9 @@ public final class LoadWorker {
         };
     AutoCloseable watch = client.watch(job, events::release);
     try (watch) {
-      return loop(job, List.of(delivery)).runOnThreads(millis, job.pace()).toString();
+      return loop(job, List.of(BlockingCall.of(delivery)))
+          .runOnThreads(millis, job.pace())
+          .toString();
     }
   }
 

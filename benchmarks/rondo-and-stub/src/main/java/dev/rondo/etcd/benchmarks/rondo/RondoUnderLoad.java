@@ -194,9 +194,9 @@ public final class RondoUnderLoad implements LoadClient {
   private static @Nullable Call choose(
       Api api, BlockingCall blocking, Call async, @Nullable BlockingCall typed) {
     return switch (api) {
-      case BLOCKING -> blocking;
+      case BLOCKING -> BlockingCall.of(blocking);
       case ASYNC -> async;
-      case TYPED -> typed;
+      case TYPED -> typed == null ? null : BlockingCall.of(typed);
     };
   }
 

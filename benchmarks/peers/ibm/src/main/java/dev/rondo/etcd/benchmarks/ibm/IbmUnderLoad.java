@@ -113,7 +113,7 @@ public final class IbmUnderLoad implements LoadClient {
   private static <R> Call request(
       Api api, Supplier<FluentRequest<?, ?, R>> request, Function<R, Integer> count) {
     if (api == Api.BLOCKING) {
-      return (BlockingCall) () -> count.apply(request.get().sync());
+      return BlockingCall.of(() -> count.apply(request.get().sync()));
     }
     return () -> {
       CompletableFuture<Integer> result = new CompletableFuture<>();
@@ -125,7 +125,7 @@ public final class IbmUnderLoad implements LoadClient {
   }
 
   private static @Nullable Call onlyBlocking(Api api, BlockingCall call) {
-    return api == Api.BLOCKING ? call : null;
+    return api == Api.BLOCKING ? BlockingCall.of(call) : null;
   }
 
   private static FluentTxnOps<?> withEach(

@@ -65,7 +65,7 @@ public final class JetcdUnderLoad implements LoadClient {
     Call call = futureCall(job, caller);
     return switch (job.api()) {
       case ASYNC -> call;
-      case BLOCKING -> (BlockingCall) () -> call.start().get();
+      case BLOCKING -> BlockingCall.of(() -> call.start().get());
       case TYPED -> null;
     };
   }
