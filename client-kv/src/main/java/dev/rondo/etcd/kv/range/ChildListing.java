@@ -34,17 +34,11 @@ public final class ChildListing extends OperationFuture<List<String>> {
   private static final byte SEPARATOR = '/';
 
   /**
-   * Limits the next page to this many keys for each child in the previous page. Pages therefore
-   * stay small while children have many descendants, and grow as fast as those of a scan otherwise.
-   * Reading this many keys takes less time than another round trip.
+   * Limits the next page to this many keys for each child in the previous page, so that pages stay
+   * small while children have many descendants. Reading this many keys takes less time than another
+   * request.
    */
-  private static final long KEYS_PER_RECENT_CHILD = 32;
-
-  /**
-   * Allows the next page at least this many keys for each child that has been found so far. One
-   * round trip for each of thousands of children would take far longer than larger pages do.
-   */
-  private static final long KEYS_PER_KNOWN_CHILD = 2;
+  private static final long KEYS_PER_RECENT_CHILD = 256;
 
   private final RangeReader reader;
   private final Bytes prefix;
@@ -87,9 +81,7 @@ public final class ChildListing extends OperationFuture<List<String>> {
 
   /** Reads the page at {@code cursor}, after a page with this many new children. */
   private void readPage(RangeCursor cursor, int newChildren) {
-    long limit =
-        Math.max(
-            KEYS_PER_RECENT_CHILD * Math.max(1, newChildren), KEYS_PER_KNOWN_CHILD * names.size());
+    long limit = KEYS_PER_RECENT_CHILD * Math.max(1, newChildren);
     CompletableFuture<Page> page = reader.read(cursor.with(cursor.size().atMost(limit)));
     var unused = step(page).whenComplete(this::pageEnded);
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class BackgroundCodec<T> implements Codec<T> {
   private final Duration warnAfter;
   private final AtomicReference<@Nullable Runnable> pending = new AtomicReference<>();
   private final Semaphore wakeUps = new Semaphore(0); // wakes the initializer's thread
+  private final AtomicBoolean hasTimer = new AtomicBoolean();
   private volatile @Nullable Thread initializer; // null once the trial has returned
   private volatile @Nullable Thread decoding;
   private volatile long decodingSince;
@@ -71,18 +73,33 @@ public final class BackgroundCodec<T> implements Codec<T> {
   }
 
   private T decodeHere(Bytes bytes) {
-    Thread thread = Thread.currentThread();
     decodingSince = scheduler.nanoTime();
-    Timer warning = scheduler.after(warnAfter, () -> warn(thread));
-    decoding = thread;
+    decoding = Thread.currentThread();
+    checkAfter(warnAfter);
     try {
       return codec.decode(bytes);
     } finally {
       decoding = null;
-      warning.cancel();
       if (isOverdue()) {
         onStuckChange.run();
       }
+    }
+  }
+
+  /** All values share one timer, because setting a timer takes longer than decoding most values. */
+  private void checkAfter(Duration delay) {
+    if (hasTimer.compareAndSet(false, true)) {
+      var unused = scheduler.after(delay, this::check);
+    }
+  }
+
+  private void check() {
+    hasTimer.set(false);
+    Thread thread = decoding;
+    if (thread != null && isOverdue()) {
+      warn(thread);
+    } else if (thread != null) {
+      checkAfter(warnAfter.minus(scheduler.since(decodingSince)));
     }
   }
 
