@@ -44,7 +44,7 @@ public final class CallSettings {
   private final @Nullable WholeOperation whole; // null unless calls are steps of an operation
   private final boolean idempotent;
   private final @Nullable Boolean exactlyOnce; // null if the application has made no choice
-  private final boolean batching;
+  private final @Nullable Boolean batching; // null if the application has made no choice
   private final boolean waitForReady;
   private final boolean background;
   private final boolean dropIn;
@@ -155,11 +155,22 @@ public final class CallSettings {
   }
 
   /**
-   * Returns whether concurrent single-key calls may be sent as one transaction. See {@link
-   * Builder#batching}.
+   * Returns whether {@link Builder#batching} has been set to true. If it has not been set at all,
+   * this method returns false, although concurrent gets may be batched.
    */
   public boolean isBatching() {
-    return batching;
+    return Boolean.TRUE.equals(batching);
+  }
+
+  /**
+   * Returns whether {@link Builder#batching} has not been set.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public boolean hasDefaultBatching() {
+    return batching == null;
   }
 
   /**
@@ -242,7 +253,7 @@ public final class CallSettings {
         + ", idempotent="
         + idempotent
         + (exactlyOnce == null ? "" : exactlyOnce ? ", exactlyOnce" : ", exactlyOnce=false")
-        + (batching ? ", batching" : "")
+        + (batching == null ? "" : batching ? ", batching" : ", batching=false")
         + (background ? ", background" : "")
         + ", waitForReady="
         + waitForReady
@@ -255,7 +266,7 @@ public final class CallSettings {
     private @Nullable WholeOperation whole;
     private boolean idempotent;
     private @Nullable Boolean exactlyOnce;
-    private boolean batching;
+    private @Nullable Boolean batching;
     private boolean waitForReady = true;
     private boolean background;
     private boolean dropIn;
@@ -356,14 +367,18 @@ public final class CallSettings {
 
     /**
      * Sets whether concurrent single-key gets, puts and deletes may be sent as one transaction. One
-     * transaction costs etcd much less than the same calls sent separately. The default is false,
-     * because <b>writes that are sent together share a revision</b>. Do not enable batching for
-     * keys that you order by their revisions.
+     * transaction costs etcd much less than the same calls sent separately. <b>Writes that are sent
+     * together share a revision</b>, so do not set this to true for keys that you order by their
+     * revisions.
      *
      * <p>Each call still has its own result or failure. Gets, puts and deletes are batched
      * separately, so a put never waits for a delete. A call is normally sent immediately. But while
      * two or more calls of the same kind are in flight, further calls of that kind wait for up to
      * 10 milliseconds, and are then sent together as one batch.
+     *
+     * <p>By default, the client batches only gets, and only while response times show that requests
+     * are queuing. A client with gRPC interceptors or channel customizations batches nothing by
+     * default. Set false to send each call as a request of its own.
      */
     public Builder batching(boolean batching) {
       this.batching = batching;

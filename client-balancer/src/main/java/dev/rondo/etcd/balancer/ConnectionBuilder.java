@@ -393,6 +393,7 @@ public final class ConnectionBuilder<T> {
   /**
    * Enables {@link CallSettings.Builder#batching batching} by default, so that concurrent
    * single-key calls are sent together in one transaction. The writes in a batch share a revision.
+   * Without this call, only gets are batched.
    */
   public ConnectionBuilder<T> batching() {
     return calls(call -> call.batching(true));

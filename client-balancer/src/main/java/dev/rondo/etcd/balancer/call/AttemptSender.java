@@ -127,7 +127,7 @@ final class AttemptSender<Q, R> {
     start(call, attempt, token, read == null ? callback : read);
     if (isGivenUp()) {
       // If the caller gave up between two attempts, cancel() found no gRPC call to cancel.
-      call.cancel("the caller gave up", null);
+      cancel(call, attempt, "the caller gave up");
     }
   }
 
@@ -337,12 +337,27 @@ final class AttemptSender<Q, R> {
         .accept(new ConnectionEvent.Retried(rpc.operation(), attempts + 1, failure.code()));
   }
 
-  /** Cancels the attempt in flight, if there is one. */
+  /**
+   * Cancels the attempt in flight, if there is one, because the caller has given up. A {@linkplain
+   * Rpc.Trait#BATCH_OF_GETS batch of gets} that has been sent keeps running.
+   */
   void cancel(String reason) {
     ClientCall<Q, R> call = current;
-    if (call != null) {
+    CallAttempt attempt = currentAttempt;
+    if (call != null && attempt != null) {
+      cancel(call, attempt, reason);
+    }
+  }
+
+  private void cancel(ClientCall<Q, R> call, CallAttempt attempt, String reason) {
+    attempt.abandoned();
+    if (!isBatchOfGets() || attempt.withdraw()) {
       call.cancel(reason, null);
     }
+  }
+
+  boolean isBatchOfGets() {
+    return rpc.has(Rpc.Trait.BATCH_OF_GETS);
   }
 
   /**

@@ -132,6 +132,16 @@ public record GrpcCalls(
   }
 
   @Override
+  public boolean areVersionsKnown() {
+    return context.channel().areVersionsKnown();
+  }
+
+  @Override
+  public boolean mayHaveInterceptors() {
+    return !context.channel().settings().tuning().isEmpty();
+  }
+
+  @Override
   public Route route() {
     return context.channel().route();
   }

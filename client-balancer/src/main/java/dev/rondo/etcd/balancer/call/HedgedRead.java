@@ -32,6 +32,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   public boolean isSmall() {
     Object request = sender.wireRequest();
     return request instanceof StatusRequest
+        || sender.isBatchOfGets()
         || (request instanceof RangeRequest range && range.getRangeEnd().isEmpty());
   }
 

@@ -184,8 +184,9 @@ final class ChannelKeeper {
     }
     log.warn(
         "the gRPC channel has failed or is stuck, and the client is replacing it; reconnecting to"
-            + " all members and resetting their health verdicts. If this recurs, look for an"
-            + " OutOfMemoryError or another exception earlier in the log");
+            + " all members and resetting their health verdicts. If this recurs, check whether"
+            + " the process is overloaded, and look for an OutOfMemoryError or another exception"
+            + " earlier in the log");
     context.listener().onEvent(new ConnectionEvent.ChannelReplaced());
     next.start();
     gone.shutDown();

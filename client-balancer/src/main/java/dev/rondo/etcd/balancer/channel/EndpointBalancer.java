@@ -71,6 +71,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final Runnable onOver;
   private final AtomicBoolean isPickDue = new AtomicBoolean();
   private volatile Map<Endpoint, EndpointConnector> connectors = Map.of(); // in list order
+  private volatile boolean areVersionsKnown;
   private volatile boolean hasChoice = true;
   private volatile boolean isShutDown;
 
@@ -251,6 +252,8 @@ final class EndpointBalancer extends LoadBalancer {
     updateSearch();
     List<ConnectedMember> connected = members().toList();
     List<ConnectedMember> voters = connected.stream().filter(ConnectedMember::isVoter).toList();
+    areVersionsKnown =
+        !connected.isEmpty() && connected.stream().allMatch(ConnectedMember::isVersionKnown);
     PickPolicy policy = channel.settings().policy();
     if (policy == PickPolicy.QUICKEST && !isShutDown) {
       monitor.compareLatency(connections(connected), connections(voters));
@@ -290,6 +293,11 @@ final class EndpointBalancer extends LoadBalancer {
    */
   boolean hasChoice() {
     return hasChoice;
+  }
+
+  /** See {@link EndpointChannel#areVersionsKnown}. May be called on any thread. */
+  boolean areVersionsKnown() {
+    return areVersionsKnown;
   }
 
   /**

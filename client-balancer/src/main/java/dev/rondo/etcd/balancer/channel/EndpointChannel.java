@@ -170,6 +170,16 @@ public final class EndpointChannel {
     return keeper.current().read(balancer -> balancer.hasUsableMemberOtherThan(avoided), false);
   }
 
+  /** Returns whether a connection takes no new reads, because callers have given up too many. */
+  public boolean holdsReads() {
+    return keeper.current().read(balancer -> balancer.publisher().holdsReads(), false);
+  }
+
+  /** Returns whether a member is connected, and the versions of all connected members are known. */
+  public boolean areVersionsKnown() {
+    return keeper.current().read(EndpointBalancer::areVersionsKnown, false);
+  }
+
   /** Returns whether there may be a second member to which a hedged read could be sent. */
   public boolean hasChoice() {
     return endpoints.size() > 1 || keeper.current().read(EndpointBalancer::hasChoice, true);

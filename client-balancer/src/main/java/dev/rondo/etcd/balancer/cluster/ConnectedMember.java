@@ -74,6 +74,7 @@ public final class ConnectedMember
   private volatile @Nullable MemberReport report; // null if there is none, as with some proxies
   private @Nullable List<AlarmMember> alarms; // null until the member has reported its status
   private boolean isStatusDenied;
+  private boolean isVersionKnown;
   private long reportedAt;
   private @Nullable Timer promotionProbe;
   private int proxyErrors; // probes that a proxy has failed since the last report
@@ -153,6 +154,15 @@ public final class ConnectedMember
    */
   boolean hasLostStatusPermission() {
     return alarms != null && isStatusDenied;
+  }
+
+  /**
+   * Returns whether the client knows enough about the member's etcd version to tell whether a
+   * read-only transaction can crash the member. A denied status request is enough, because the
+   * affected versions let everyone read the status.
+   */
+  public boolean isVersionKnown() {
+    return isVersionKnown;
   }
 
   /** Returns whether the member had a leader according to its latest report. */
@@ -287,6 +297,7 @@ public final class ConnectedMember
   public void accept(MemberReport latest) {
     report = latest;
     reportedAt = timers.scheduler().nanoTime();
+    isVersionKnown |= isStatusDenied || !latest.version().isEmpty();
     monitored.quorum().setLearner(latest.isLearner());
     if (!latest.version().isEmpty()) {
       connection.health().setVersion(latest.version(), latest.mayRenewWhenDeposed());

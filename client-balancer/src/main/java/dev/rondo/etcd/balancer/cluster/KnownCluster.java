@@ -27,8 +27,12 @@ import org.jspecify.annotations.Nullable;
  * uses the witnesses to tell a restored cluster from an unrelated one.
  */
 public final class KnownCluster {
-  /** Matches etcd 3.5.0 to 3.5.6, which may crash when a read-only transaction is cancelled. */
-  private static final Pattern FRAGILE_VERSION = Pattern.compile("3\\.5\\.[0-6](\\D.*)?");
+  /**
+   * Matches etcd before 3.4.23, and 3.5.0 to 3.5.6, which may crash when a read-only transaction is
+   * cancelled or fails.
+   */
+  private static final Pattern FRAGILE_VERSION =
+      Pattern.compile("3\\.([0-3]\\.\\d+|4\\.(1?\\d|2[0-2])|5\\.[0-6])(\\D.*)?");
 
   /** Matches etcd 3.7 and newer, where every member checks the gets of a transaction. */
   private static final Pattern CHECKS_GETS =

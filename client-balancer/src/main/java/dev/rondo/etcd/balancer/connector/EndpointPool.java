@@ -340,10 +340,11 @@ public final class EndpointPool implements SearchedEndpoint {
       context.cluster().reached(member.key(), report, members.size() == 1);
       context.leaders().memberChanged(member.report(), report);
     }
+    boolean wasVersionKnown = member.isVersionKnown();
     member.accept(report);
     context.leaders().reportReceived(report);
     context.leaders().forgetUnlessReported();
-    if (hasChanged) {
+    if (hasChanged || member.isVersionKnown() != wasVersionKnown) {
       context.onChange().run();
     }
   }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.grpc;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.internal.Internal;
 import io.grpc.ClientInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ import java.util.function.Consumer;
  * <p>Interceptors see each attempt as a separate gRPC call, including retries. Rondo retries by its
  * own rules, whichever interceptors you add. Do not retry in an interceptor as well, because a
  * write could then be applied twice. An interceptor must not block.
+ *
+ * <p>An interceptor may depend on the caller's thread or on the gRPC method, and a channel
+ * customization may add an interceptor. With either of them, the client does not batch concurrent
+ * gets by default.
  *
  * <p>Do not change the channel's retries, name resolution, load balancing, credentials or
  * authority. Rondo controls these itself, and changing them breaks the client.
@@ -50,6 +55,17 @@ public final class GrpcTuning {
    */
   public Consumer<NettyChannelBuilder> channel() {
     return builder -> changes.forEach(change -> change.accept(builder));
+  }
+
+  /**
+   * Returns whether there are neither interceptors nor channel customizations.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public boolean isEmpty() {
+    return interceptors.isEmpty() && changes.isEmpty();
   }
 
   @Override

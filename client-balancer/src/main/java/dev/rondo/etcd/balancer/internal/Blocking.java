@@ -47,8 +47,9 @@ public final class Blocking {
       throw abandoned(
           future,
           Code.DEADLINE_EXCEEDED,
-          "the deadline has expired, but gRPC did not end the call: one of its threads may be"
-              + " blocked. Take a thread dump, and check that no interceptor blocks",
+          "the deadline has expired, but gRPC did not end the call: the client is overloaded, or"
+              + " one of its threads is blocked. Check the rate of calls and the CPU time of the"
+              + " process, and take a thread dump to see whether an interceptor blocks",
           e);
     } catch (CancellationException e) {
       throw abandoned(future, Code.CANCELLED, "the call was cancelled", e);

@@ -236,11 +236,27 @@ public interface Calls {
 
   /**
    * Returns whether it is safe to send read-only transactions. Returns false if a member has
-   * reported an etcd version that such a transaction can crash (3.5.0 to 3.5.6), for example when
-   * the transaction is cancelled. Also returns false until the first member has been reached.
+   * reported an etcd version that such a transaction can crash (before 3.4.23, or 3.5.0 to 3.5.6).
+   * Also returns false until the first member has been reached.
    */
   default boolean areReadTxnsSafe() {
     return true;
+  }
+
+  /**
+   * Returns whether a member is connected, and {@link #areReadTxnsSafe} takes the versions of all
+   * connected members into account.
+   */
+  default boolean areVersionsKnown() {
+    return true;
+  }
+
+  /**
+   * Returns whether the application has added gRPC interceptors, or has customized the channel and
+   * so may have added some.
+   */
+  default boolean mayHaveInterceptors() {
+    return false;
   }
 
   /** Returns how requests currently reach etcd. Sends no request. */

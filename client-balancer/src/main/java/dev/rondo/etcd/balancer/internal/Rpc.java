@@ -97,6 +97,12 @@ public record Rpc<Q, R>(
      */
     OVERLAPPING_ATTEMPTS,
     /**
+     * The request is a transaction that stands for several single-key gets. It is hedged like one
+     * such get. Once it has been sent, it keeps running if the caller gives up, because etcd logs
+     * an error with a stack trace for a transaction that is cancelled while it runs.
+     */
+    BATCH_OF_GETS,
+    /**
      * The request must not pass through an L7 proxy, which might repeat it. If the picker chooses a
      * connection through such a proxy, the call fails unsent, with {@code CANCELLED}.
      */

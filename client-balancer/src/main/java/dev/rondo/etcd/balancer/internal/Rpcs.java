@@ -165,6 +165,10 @@ public final class Rpcs {
         read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
             .with(CONFIRMED_REVISION, RETURNS_DATA);
 
+    /** A transaction that consists only of linearizable single-key gets. */
+    public static final Rpc<TxnRequest, TxnResponse> BATCHED_GETS =
+        READ_TXN.with(Rpc.Trait.BATCH_OF_GETS);
+
     /**
      * A transaction that a member answers from its local data, but only while it has a leader. The
      * revision in the response may be outdated.

@@ -81,6 +81,7 @@ public final class CallAttempt {
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private @Nullable Token token; // set before the attempt starts
+  private boolean isRead; // set before the attempt starts
   private boolean isCopy; // set before the attempt starts
   private long knownTerm; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
@@ -128,6 +129,7 @@ public final class CallAttempt {
    */
   public void setUnary(Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isCopy) {
     this.traits = rpc.traits();
+    this.isRead = rpc.kind() == Rpc.Idempotency.READ;
     this.earlierEvictions = earlierEvictions;
     this.hedge = hedge;
     this.isCopy = isCopy;
@@ -192,6 +194,11 @@ public final class CallAttempt {
         && (kind == Kind.WRITE || kind == Kind.READ);
   }
 
+  /** Returns whether this is a unary call that changes nothing. */
+  boolean isRead() {
+    return isRead;
+  }
+
   /** Returns whether a successful response proves that the member has a quorum. */
   boolean confirmsQuorum() {
     return isWrite()
@@ -253,6 +260,14 @@ public final class CallAttempt {
    */
   public boolean withdraw() {
     return pick.updateAndGet(now -> now == Pick.PICKED ? now : Pick.WITHDRAWN) == Pick.WITHDRAWN;
+  }
+
+  /** Records that the caller has given up; see {@link AbandonedReads}. */
+  public void abandoned() {
+    AttemptStream last = stream;
+    if (last != null && isRead) {
+      last.connection().abandoned(last);
+    }
   }
 
   /**

@@ -78,6 +78,7 @@ public final class EndpointConnection {
   // Keyed by sequence number, so that the iteration order does not depend on identity hash codes.
   private final Map<Integer, AttemptStream> numbered = new ConcurrentHashMap<>();
   private final Collection<AttemptStream> attempts = numbered.values();
+  private final AbandonedReads abandoned = new AbandonedReads();
   private final NettyView netty;
   private final InboundTraffic inbound;
   private final Runnable onStreamFree;
@@ -238,7 +239,7 @@ public final class EndpointConnection {
     if (isThroughProxy && attempt.isDirectOnly()) {
       return PickResult.withDrop(NOT_THROUGH_PROXY);
     }
-    if (permits.areLimited() && !attempt.acquireStream(this)) {
+    if (abandoned.holdsBack(attempt) || (permits.areLimited() && !attempt.acquireStream(this))) {
       return PickResult.withNoResult();
     }
     return attempt.markPicked() ? pick : PickResult.withDrop(Status.CANCELLED);
@@ -254,10 +255,10 @@ public final class EndpointConnection {
 
   /**
    * Returns whether a new attempt of the same kind as {@code attempt} would have to wait here,
-   * because of the server's limit on concurrent streams.
+   * because of the server's limit on concurrent streams or because of {@link AbandonedReads}.
    */
   public boolean isFullFor(CallAttempt attempt) {
-    return permits.areTaken(attempt.kind());
+    return permits.areTaken(attempt.kind()) || abandoned.holdsBack(attempt);
   }
 
   /** Returns how many concurrent HTTP/2 streams the server allows on this connection. */
@@ -495,7 +496,27 @@ public final class EndpointConnection {
     if (permits.areLimited()) {
       releaseStream(attempt);
     }
+    forgetAbandoned(stream);
     closeSocketIfIdle();
+  }
+
+  /** Returns whether new reads have to wait because of {@link AbandonedReads}. */
+  public boolean holdsReads() {
+    return abandoned.isOverloaded();
+  }
+
+  /** Records that the caller of a read on this connection has given up. */
+  void abandoned(AttemptStream read) {
+    abandoned.add(read);
+    if (!contains(read)) {
+      forgetAbandoned(read);
+    }
+  }
+
+  private void forgetAbandoned(AttemptStream stream) {
+    if (abandoned.remove(stream)) {
+      onStreamFree.run();
+    }
   }
 
   /**

@@ -129,7 +129,9 @@ final class Batch {
       conditions.addAll(call.request().conditions());
     }
     if (kind.isRead()) {
-      return sharedCalls().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
+      Calls shared = sharedCalls();
+      var gets = Rpcs.Kv.BATCHED_GETS.limitedTo(shared.affordableResponseBytes());
+      return shared.call(gets, txn.build(), Function.identity());
     }
     return new WriteSender(sharedCalls(), calls.get(0).guards().and(conditions))
         .send(calls.get(0).operation(), txn.build(), Function.identity());
@@ -256,14 +258,15 @@ final class Batch {
 
   /**
    * Called when a caller stops waiting. Cancels the batch's request if no caller is waiting any
-   * more. If the request has not left this process yet, one such caller is enough to cancel it,
-   * because the abandoned call must not be sent later. The other calls are then sent individually.
+   * more. If a batch of writes has not left this process yet, one such caller is enough to cancel
+   * it, because the abandoned write must not be sent later. The other calls are then sent
+   * individually.
    */
   void callAbandoned() {
     CompletableFuture<?> request = sent;
     if (request != null && calls.stream().allMatch(BatchedCall::isDone)) {
       request.cancel(false);
-    } else if (request instanceof Blocking.Awaited call) {
+    } else if (!kind.isRead() && request instanceof Blocking.Awaited call) {
       call.cancelIfUnsent();
     }
   }

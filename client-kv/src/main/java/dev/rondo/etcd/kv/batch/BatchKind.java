@@ -16,6 +16,7 @@ import java.util.List;
  * writes, because one failed condition fails the whole batch.
  *
  * @param guards empty for gets
+ * @param waitsOnlyIfBusy whether {@link ResponseTimes} limit the wait for a batch
  */
 record BatchKind(
     RequestOp.RequestCase type,
@@ -27,7 +28,8 @@ record BatchKind(
     boolean mayNeedSlot,
     boolean isIdempotent,
     boolean isWaitForReady,
-    boolean isDropIn) {
+    boolean isDropIn,
+    boolean waitsOnlyIfBusy) {
   static BatchKind of(WriteSender sender, KeyRequest<?> request) {
     CallSettings settings = sender.calls().settings();
     boolean isWrite = !request.isRead();
@@ -41,7 +43,8 @@ record BatchKind(
         isWrite && WriteSender.mayNeedSlot(sender.calls()),
         isWrite && settings.isIdempotent() && !settings.isExactlyOnce(),
         settings.isWaitForReady(),
-        settings.isDropIn());
+        settings.isDropIn(),
+        !settings.isBatching());
   }
 
   boolean isRead() {

@@ -2,10 +2,12 @@ package dev.rondo.etcd.kv.batch;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -45,17 +47,27 @@ final class BatchLimits {
    */
   private static final int MIN_GETS = 2;
 
+  /**
+   * How long concurrent gets are not batched after a batch of gets has been rejected. The cause
+   * usually lasts: kine rejects every batch, and an application may keep reading a forbidden key.
+   */
+  private static final long SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Scheduler scheduler;
   private final AtomicInteger operations;
   private final AtomicInteger bytes = new AtomicInteger(MAX_BYTES);
   private volatile int gets = FIRST_GETS;
+  private volatile long getsSuspendedUntil;
 
-  private BatchLimits(int maxTxnOps) {
+  private BatchLimits(Scheduler scheduler, int maxTxnOps) {
+    this.scheduler = scheduler;
+    getsSuspendedUntil = scheduler.nanoTime();
     operations = new AtomicInteger(Math.min(MAX_OPERATIONS, maxTxnOps));
   }
 
   static BatchLimits of(Calls calls) {
     int maxTxnOps = calls.writeSettings().maxTxnOps();
-    return calls.shared(BatchLimits.class, () -> new BatchLimits(maxTxnOps));
+    return calls.shared(BatchLimits.class, () -> new BatchLimits(calls.scheduler(), maxTxnOps));
   }
 
   /** Returns the maximum number of operations that the calls in one batch may have in total. */
@@ -68,11 +80,19 @@ final class BatchLimits {
     return bytes.get();
   }
 
+  /** Returns whether a batch of gets has been rejected recently. */
+  boolean areGetsSuspended() {
+    return getsSuspendedUntil - scheduler.nanoTime() > 0;
+  }
+
   /**
    * Called when a batch has been rejected. If it had too many operations or bytes, lowers the
    * corresponding limit to half the size of that batch.
    */
   void refused(Code code, BatchKind kind, List<? extends KeyRequest<?>> batch) {
+    if (kind.isRead()) {
+      getsSuspendedUntil = scheduler.nanoTime() + SUSPENSION_NANOS;
+    }
     if (code == Code.TOO_MANY_OPS) {
       int sent = kind.reservedOperations() + batch.stream().mapToInt(KeyRequest::operations).sum();
       operations.accumulateAndGet(sent / 2, Math::min);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * otherwise queue behind those calls at the server. All waiting calls are sent together when fewer
  * calls are in flight, when the batch is full, or after {@link #maxWait}. A request that has been
  * in flight for longer than {@code maxWait} no longer counts, because its member may be frozen or
- * far away.
+ * far away. For the gets that are batched by default, {@link ResponseTimes} shortens {@code
+ * maxWait}.
  */
 final class BatchQueue {
   private static final int MAX_IN_FLIGHT = 2;
@@ -40,27 +41,41 @@ final class BatchQueue {
       this.calls = calls;
       this.time = time;
     }
+
+    /**
+     * Returns how many calls this request counts as. A single call stops counting as soon as it has
+     * its result, or else the next call of the same caller could wait for it. A batch counts until
+     * it has {@linkplain #ended ended}, so that the next calls of its callers stay together.
+     */
+    private int unansweredCalls() {
+      return calls.size() == 1 && calls.get(0).hasSucceeded() ? 0 : calls.size();
+    }
   }
 
   private final BatchKind kind;
   private final BatchLimits limits;
-  private final long maxWait; // in nanoseconds, like all times here
+  private final ResponseTimes times;
+  private final long waitLimit; // in nanoseconds, like all times here
   private final Deque<OutgoingBatch> inFlight = new ArrayDeque<>(4); // dropped after maxWait
-  private int callsInFlight;
   private List<BatchedCall<?>> waiting = new ArrayList<>();
   private @Nullable BatchCapacity space; // null while no call waits
   private long waitingSince;
 
-  BatchQueue(BatchKind kind, BatchLimits limits) {
+  BatchQueue(BatchKind kind, BatchLimits limits, ResponseTimes times) {
     this.kind = kind;
     this.limits = limits;
-    this.maxWait = Math.min(MAX_WAIT, Timer.nanos(kind.timeout()) / TIMEOUT_SHARE);
+    this.times = times;
+    this.waitLimit = Math.min(MAX_WAIT, Timer.nanos(kind.timeout()) / TIMEOUT_SHARE);
+  }
+
+  private long maxWait() {
+    return kind.waitsOnlyIfBusy() ? Math.min(waitLimit, times.worthwhileWait()) : waitLimit;
   }
 
   /** Adds a call, and returns the batches that must be sent now. */
   List<OutgoingBatch> add(BatchedCall<?> call, long now) {
     OutgoingBatch earlier = null;
-    if (space != null && (now - waitingSince >= maxWait || !space.take(call.request()))) {
+    if (space != null && (now - waitingSince >= maxWait() || !space.take(call.request()))) {
       earlier = release(now);
     }
     waiting.add(call);
@@ -77,9 +92,7 @@ final class BatchQueue {
 
   /** Records that a request has completed, and returns the batch that must be sent now, if any. */
   List<OutgoingBatch> ended(OutgoingBatch request, long now) {
-    if (inFlight.remove(request)) {
-      callsInFlight -= request.calls.size();
-    }
+    inFlight.remove(request);
     return due(now);
   }
 
@@ -91,16 +104,22 @@ final class BatchQueue {
   }
 
   private boolean isHeldBack(long now) {
-    while (!inFlight.isEmpty() && now - inFlight.getFirst().time >= maxWait) {
-      callsInFlight -= inFlight.removeFirst().calls.size();
+    while (!inFlight.isEmpty() && now - inFlight.getFirst().time >= maxWait()) {
+      inFlight.removeFirst();
     }
-    return callsInFlight >= MAX_IN_FLIGHT;
+    int calls = 0;
+    for (OutgoingBatch request : inFlight) {
+      calls += request.unansweredCalls();
+      if (calls >= MAX_IN_FLIGHT) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private OutgoingBatch release(long now) {
     OutgoingBatch request = new OutgoingBatch(waiting, now);
     inFlight.add(request);
-    callsInFlight += waiting.size();
     waiting = new ArrayList<>();
     space = null;
     return request;
@@ -112,7 +131,7 @@ final class BatchQueue {
 
   /** Returns the time that is left until the waiting calls must be sent. */
   long nanosUntilDue(long now) {
-    return waitingSince + maxWait - now;
+    return waitingSince + maxWait() - now;
   }
 
   boolean isIdle() {

@@ -32,6 +32,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
   private final ObservedCall parent;
   private volatile @Nullable Batch batch; // the last batch that may have sent this call
   private volatile boolean mayHaveBeenApplied; // by an earlier batch
+  private volatile boolean hasSucceeded;
 
   /**
    * Creates a call, and starts its timeout.
@@ -123,11 +124,17 @@ final class BatchedCall<T> extends OperationFuture<T> {
   }
 
   void finish(@Nullable T result, @Nullable Throwable failure) {
+    hasSucceeded = failure == null;
     try {
       end(result, failure instanceof EtcdException known ? overall(known) : failure);
     } finally {
       onEnd.run();
     }
+  }
+
+  /** Returns whether etcd has sent a result, even if the future has not completed yet. */
+  boolean hasSucceeded() {
+    return hasSucceeded;
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.util.function.Function;
 final class Batcher {
   private final Scheduler scheduler;
   private final BatchLimits limits;
+  private final ResponseTimes times;
 
   // guarded by this
   private final Map<BatchKind, BatchQueue> queues = new HashMap<>();
@@ -28,11 +29,22 @@ final class Batcher {
   private Batcher(Scheduler scheduler, BatchLimits limits) {
     this.scheduler = scheduler;
     this.limits = limits;
+    this.times = new ResponseTimes(scheduler);
   }
 
   static Batcher of(Calls calls) {
     BatchLimits limits = BatchLimits.of(calls);
     return calls.shared(Batcher.class, () -> new Batcher(calls.scheduler(), limits));
+  }
+
+  /** Returns the response times of the gets that have the default setting for batching. */
+  ResponseTimes times() {
+    return times;
+  }
+
+  /** See {@link BatchLimits#areGetsSuspended}. */
+  boolean areGetsSuspended() {
+    return limits.areGetsSuspended();
   }
 
   /** Sends a call, now or with the next batch of its kind. */
@@ -43,7 +55,8 @@ final class Batcher {
   private void update(BatchKind kind, Function<BatchQueue, List<OutgoingBatch>> change) {
     List<OutgoingBatch> outgoing;
     synchronized (this) {
-      BatchQueue queue = queues.computeIfAbsent(kind, absent -> new BatchQueue(kind, limits));
+      BatchQueue queue =
+          queues.computeIfAbsent(kind, absent -> new BatchQueue(kind, limits, times));
       outgoing = change.apply(queue);
       if (queue.isIdle()) {
         queues.remove(kind);
@@ -52,8 +65,20 @@ final class Batcher {
       }
     }
     for (OutgoingBatch each : outgoing) {
-      new Batch(kind, limits, each.calls, () -> ended(kind, each)).start();
+      send(kind, each);
     }
+  }
+
+  private void send(BatchKind kind, OutgoingBatch request) {
+    Runnable onResponse = kind.waitsOnlyIfBusy() ? times.start(request.calls.size()) : () -> {};
+    Runnable onEnd =
+        () -> {
+          if (request.calls.get(0).hasSucceeded()) {
+            onResponse.run();
+          }
+          ended(kind, request);
+        };
+    new Batch(kind, limits, request.calls, onEnd).start();
   }
 
   /**

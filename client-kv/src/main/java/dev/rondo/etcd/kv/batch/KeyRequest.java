@@ -150,7 +150,7 @@ public record KeyRequest<T>(
    */
   boolean isBatchable(WriteSender sender) {
     if (isRead()) {
-      return op.getRequestRange().getRangeEnd().isEmpty();
+      return true; // only single-key gets become a KeyRequest
     }
     // With prevKv, the previous values could together make the response too large. The writes would
     // already be applied, so they could not be sent again individually.

@@ -20,9 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the gets and writes of one {@code KvClient}. If batching is on, eligible calls go to the
- * {@link Batcher}. All other calls are sent as normal requests. Keys must already include the
- * namespace prefix. Thread-safe.
+ * Sends the gets and writes of one {@code KvClient}. Calls that may be batched go to the {@link
+ * Batcher}. All other calls are sent as normal requests. Keys must already include the namespace
+ * prefix. Thread-safe.
  */
 public final class KvSender {
   /**
@@ -33,12 +33,17 @@ public final class KvSender {
 
   private final Calls calls;
   private final WriteSender writes;
-  private final @Nullable Batcher batcher; // null without batching
+  private final @Nullable Batcher getBatcher; // null if gets are not batched
+  private final @Nullable Batcher batcher; // for writes; null if they are not batched
 
   public KvSender(Calls calls, Guards guards) {
     this.calls = calls;
     this.writes = new WriteSender(calls, guards);
     this.batcher = calls.settings().isBatching() ? Batcher.of(calls) : null;
+    this.getBatcher =
+        calls.settings().hasDefaultBatching() && !calls.mayHaveInterceptors()
+            ? Batcher.of(calls)
+            : batcher;
   }
 
   /**
@@ -49,9 +54,27 @@ public final class KvSender {
     if (get.getSerializable()) {
       return calls.call(Rpcs.Kv.LOCAL_GET, get, result);
     }
-    return batcher == null
-        ? calls.call(Rpcs.Kv.GET, get, result)
-        : send(batcher, KeyRequest.get(get, result));
+    if (getBatcher == null || !get.getRangeEnd().isEmpty()) {
+      return calls.call(Rpcs.Kv.GET, get, result);
+    }
+    if (shouldBatchGets(getBatcher)) {
+      return send(getBatcher, KeyRequest.get(get, result));
+    }
+    Runnable onResponse = getBatcher.times().start(1);
+    return calls.call(
+        Rpcs.Kv.GET,
+        get,
+        response -> {
+          onResponse.run();
+          return result.apply(response);
+        });
+  }
+
+  private boolean shouldBatchGets(Batcher queues) {
+    return (calls.settings().isBatching() || queues.times().worthwhileWait() > 0)
+        && calls.areReadTxnsSafe()
+        && calls.areVersionsKnown()
+        && !queues.areGetsSuspended();
   }
 
   public <T> CompletableFuture<T> put(PutRequest put, Function<PutResponse, T> result) {

@@ -8,7 +8,7 @@
  * <ul>
  *   <li>Which calls may share a transaction? See {@code KeyRequest}, {@code BatchKind} and {@code
  *       BatchCapacity}.
- *   <li>When does a call wait? See {@code BatchQueue}.
+ *   <li>When does a call wait? See {@code BatchQueue} and {@code ResponseTimes}.
  *   <li>What happens to a call if its batch fails? See {@code Batch}.
  *   <li>How do {@code putAll}, {@code getAll} and {@code deleteAll} work? See {@code BulkCall}.
  * </ul>

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
@@ -14,14 +15,19 @@ import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that each call is told the truth when it, its batch or another call of that fails. */
 @ParameterizedClass(name = "{0}")
@@ -102,6 +108,34 @@ class BatchFailuresTest extends BatchingClient {
       assertThat(other.batches()).isNotEmpty();
       assertThat(gets).allMatch(get -> get.join().isPresent());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100_000, 1_000_000})
+  void getsSucceedIfTheirValuesHaveSuddenlyBecomeLarge(int bytes) {
+    Gathering other = new Gathering();
+    try (Etcd limited = other.connect(server.client().maxResponseBytes(5_000_000))) {
+      limited.kv().getAll(Collections.nCopies(500, key(0))); // batches have their full size now
+      plain.put(key(0), "x".repeat(bytes));
+
+      var gets = other.burst(60, i -> limited.kv().async().get(key(0)).thenApply(Optional::get));
+
+      assertThat(other.batches()).singleElement().returns(58, TxnRequest::getSuccessCount);
+      assertThat(gets).allMatch(get -> get.join().value().size() == bytes);
+    }
+  }
+
+  @Test
+  void aCancelledGetLeavesTheOtherGetsOfItsBatchAlone() {
+    fill(CALLS);
+    var gets = gathering.gather(CALLS, i -> kv.get(key(i)));
+    Runnable releaseEarlier = gathering.releaseLaterCalls();
+    await().until(() -> gathering.batchedKeys().contains(key(ODD)));
+
+    gets.get(ODD).cancel(true);
+    releaseEarlier.run();
+
+    assertThat(gets).filteredOn(get -> !get.isCancelled()).allMatch(get -> get.join().isPresent());
   }
 
   @Test

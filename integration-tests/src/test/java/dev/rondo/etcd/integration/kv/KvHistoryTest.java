@@ -131,6 +131,27 @@ class KvHistoryTest {
     history.checkBatched();
   }
 
+  /** So many callers share a client that it batches their gets by default. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("batchingSeeds")
+  void concurrentGetsAreLinearizableUnderRandomFaults(int seed) {
+    rig.start(PARTITIONABLE, QUICK_ELECTIONS);
+    KvClient kv = rig.connect(Disturbance::surviving).kv().namespace(rig.newPrefix());
+    Random random = new Random(seed);
+    var history = new RandomHistory(kv, random);
+    var steps =
+        Stream.generate(() -> mayFail(history.readingClient(hasty(kv))))
+            .limit(BATCHING_CALLERS)
+            .toList();
+
+    try (var load = new ClientRounds(steps, 16)) {
+      load.awaitRounds(5);
+      new FaultSchedule(rig, random).run(ofSeconds(Lengths.of(4, 60)), List.of());
+    }
+
+    history.check();
+  }
+
   @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("batchingDisturbances")

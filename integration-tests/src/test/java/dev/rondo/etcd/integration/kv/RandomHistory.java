@@ -130,6 +130,19 @@ final class RandomHistory {
     return Operation.put("counted", Integer.toString(counted.incrementAndGet()));
   }
 
+  /** As {@link #plainClient}, but mostly gets, so that they fill batches. */
+  Runnable readingClient(KvClient kv) {
+    Random own = new Random(random.nextLong());
+    Runnable other = plainClient(kv);
+    return () -> {
+      switch (own.nextInt(16)) {
+        case 0 -> other.run();
+        case 1 -> write(recorded(kv), "key-" + own.nextInt(BATCH_KEYS));
+        default -> recorded(kv).call(Operation.get("key-" + own.nextInt(BATCH_KEYS)));
+      }
+    };
+  }
+
   /** As {@link #plainClient}. All prefer the same kind of write at a time, so they fill batches. */
   Runnable batchingClient(KvClient kv) {
     Random own = new Random(random.nextLong());

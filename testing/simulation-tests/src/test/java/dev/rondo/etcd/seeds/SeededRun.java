@@ -199,7 +199,7 @@ final class SeededRun {
   private List<SeededWorkload> startWorkloads() {
     List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
     workloads.add(new SteadyPuts(context));
-    if (context.isBatching()) {
+    if (context.hasBursts()) {
       workloads.add(new Bursts(context));
     }
     applications.forEach(application -> workloads.forEach(workload -> workload.start(application)));

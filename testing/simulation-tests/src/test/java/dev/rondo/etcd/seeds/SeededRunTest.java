@@ -112,6 +112,17 @@ class SeededRunTest {
   }
 
   @Test
+  void theFirstSeedsWithTheDefaultFormBatchesOfGetsAndTheirFaults() {
+    Set<String> missing = new TreeSet<>(List.of("batch of gets", "batch with a future revision"));
+
+    for (long seed = 4; seed <= 200 && !missing.isEmpty(); seed += 8) {
+      missing.removeAll(new SeededRun(seed).run().reached());
+    }
+
+    assertThat(missing).isEmpty();
+  }
+
+  @Test
   void aFailureReportsItsSeedTheLastEventsAndTheReplayCommand() {
     SeededRun run = new SeededRun(7);
     run.context.history.onCommit(

@@ -148,11 +148,8 @@ public final class EtcdFactory {
 
   private void setCalls() {
     var calls = properties.calls();
-    builder.calls(
-        call ->
-            call.idempotent(calls.idempotent())
-                .batching(calls.batching())
-                .waitForReady(calls.waitForReady()));
+    builder.calls(call -> call.idempotent(calls.idempotent()).waitForReady(calls.waitForReady()));
+    set("calls.batching", calls.batching(), on -> builder.calls(call -> call.batching(on)));
     set(
         "calls.exactly-once",
         calls.exactlyOnce(),

@@ -180,14 +180,15 @@ public record EtcdProperties(
    *     member failure, and etcd still applies it at most once. If unset, writes are exactly-once
    *     only behind an L7 proxy that the client recognizes, such as nginx or Envoy.
    * @param batching Whether the client may combine concurrent single-key calls into one
-   *     transaction.
+   *     transaction. Writes that are sent together share a revision. If unset, the client combines
+   *     only gets.
    * @param waitForReady Whether calls wait, instead of failing, while no endpoint is reachable.
    */
   public record CallDefaults(
       @DefaultValue("10s") Duration timeout,
       @DefaultValue("false") Boolean idempotent,
       @Nullable Boolean exactlyOnce,
-      @DefaultValue("false") Boolean batching,
+      @Nullable Boolean batching,
       @DefaultValue("true") Boolean waitForReady) {}
 
   /**

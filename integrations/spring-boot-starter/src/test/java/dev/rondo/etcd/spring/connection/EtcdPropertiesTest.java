@@ -113,11 +113,7 @@ class EtcdPropertiesTest {
     assertThat(defaults.calls())
         .isEqualTo(
             new EtcdProperties.CallDefaults(
-                calls.timeout(),
-                calls.isIdempotent(),
-                null,
-                calls.isBatching(),
-                calls.isWaitForReady()));
+                calls.timeout(), calls.isIdempotent(), null, null, calls.isWaitForReady()));
     assertThat(
             Etcd.builder().liveness(defaults.liveness().threshold(), defaults.liveness().probe()))
         .usingRecursiveComparison()

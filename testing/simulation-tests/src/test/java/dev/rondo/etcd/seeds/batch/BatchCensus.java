@@ -40,6 +40,9 @@ final class BatchCensus {
     if (calls.stream().anyMatch(op -> op.getRequestPut().getLease() != 0)) {
       run.reach("batch with a missing lease");
     }
+    if (calls.stream().anyMatch(op -> op.getRequestRange().getRevision() != 0)) {
+      run.reach("batch with a future revision");
+    }
   }
 
   private static void flatten(TxnRequest txn, List<RequestOp> ops, List<ByteString> compared) {

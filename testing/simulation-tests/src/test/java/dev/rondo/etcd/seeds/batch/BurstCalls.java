@@ -83,6 +83,19 @@ final class BurstCalls {
             });
   }
 
+  /** Makes etcd reject a batch of gets. The application's own checks would not expect the error. */
+  void getAtFutureRevision(Burst burst, String key, Runnable next) {
+    var unused =
+        burst
+            .kv()
+            .get(key, get -> get.revision(Revision.of(Long.MAX_VALUE)))
+            .whenComplete(
+                (found, failure) -> {
+                  run.check(failure != null, "a get at a future revision has succeeded");
+                  next.run();
+                });
+  }
+
   void putIf(Burst burst, String key, Runnable next) {
     String value = "v" + puts.nextNumber();
     Revision expected = drawExpected(key);

@@ -28,12 +28,14 @@ public final class Bursts implements SeededWorkload {
   private final EventLoop loop;
   private final BurstCalls calls;
   private final List<CallKind> kinds;
+  private final List<CallKind> rejected;
 
   public Bursts(RunContext run) {
     this.run = run;
     this.loop = run.loop;
     this.calls = new BurstCalls(run);
     this.kinds = List.of(calls::get, calls::put, calls::delete, calls::putIf, calls::deleteIf);
+    this.rejected = List.of(calls::putWithMissingLease, calls::getAtFutureRevision);
     BatchCensus census = new BatchCensus(run);
     run.cluster.members().forEach(member -> member.load().onRequest(census::count));
   }
@@ -68,7 +70,7 @@ public final class Bursts implements SeededWorkload {
         };
     for (int i = 0; i < size; i++) {
       String key = key(first + (loop.chance(0.05) ? loop.random().nextInt(size) : i));
-      CallKind kind = loop.chance(0.03) ? calls::putWithMissingLease : loop.oneOf(mix);
+      CallKind kind = loop.chance(0.03) ? loop.oneOf(rejected) : loop.oneOf(mix);
       Duration delay = loop.millis(0.001, spread);
       application.process.after(delay, () -> make(kind, burst, key, ended));
     }

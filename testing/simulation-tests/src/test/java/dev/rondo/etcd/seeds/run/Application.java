@@ -106,13 +106,11 @@ public final class Application {
         Etcd.builder()
             .allowNewCluster(allowsNewCluster)
             .policy(policy)
-            .calls(
-                settings ->
-                    settings
-                        .exactlyOnce(isExactlyOnce)
-                        .idempotent(isIdempotent)
-                        .batching(run.isBatching()))
+            .calls(settings -> settings.exactlyOnce(isExactlyOnce).idempotent(isIdempotent))
             .listener(this::onEvent);
+    if (run.isBatching()) {
+      builder.batching();
+    }
     if (run.setup.logins().isPresent()) {
       builder.user("shop", "password".toCharArray());
     }

@@ -65,9 +65,17 @@ public final class RunContext {
     setup.logins().ifPresent(logins -> reach(logins.isJwt() ? "JWT" : "simple token"));
   }
 
-  /** Returns whether the clients batch their calls, as those of every eighth seed do. */
+  /**
+   * Returns whether the clients batch their writes too, as those of every eighth seed do. The other
+   * clients have the default, and batch only gets.
+   */
   public boolean isBatching() {
     return seed % 8 == 0;
+  }
+
+  /** Returns whether the clients make bursts of calls, as those of every fourth seed do. */
+  public boolean hasBursts() {
+    return seed % 4 == 0;
   }
 
   /** Returns whether the run has just one fault, as about a third of all have. */

@@ -144,7 +144,9 @@ public final class ShortFaultRun {
     boolean isBatching = loop.chance(0.2);
     loop.note("exactlyOnce", isExactlyOnce, "batching", isBatching);
     AsyncKvClient kv =
-        etcd.kv().async().with(call -> call.exactlyOnce(isExactlyOnce).batching(isBatching));
+        etcd.kv()
+            .async()
+            .with(call -> (isBatching ? call.batching(true) : call).exactlyOnce(isExactlyOnce));
     boolean spreadsWrites = policy == PickPolicy.ROUND_ROBIN || policy == PickPolicy.LEAST_BUSY;
     calls.repeat(
         "put",

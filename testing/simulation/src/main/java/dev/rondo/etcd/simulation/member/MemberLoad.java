@@ -6,7 +6,9 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,7 +60,7 @@ public final class MemberLoad {
     listener = given;
   }
 
-  /** Returns the number of gets so far, without the client's own probes. */
+  /** Returns the number of gets and batches of gets so far, without the client's own probes. */
   public int reads() {
     return reads;
   }
@@ -72,7 +74,7 @@ public final class MemberLoad {
   void admit(MessageLite request, Lane lane, Runnable serve) {
     listener.accept(request);
     Duration time = Duration.ZERO;
-    if (request instanceof RangeRequest range && !range.getKey().equals(PROBE_KEY)) {
+    if (firstGet(request) instanceof RangeRequest range && !range.getKey().equals(PROBE_KEY)) {
       reads++;
       time = queue().plus(work.apply(range.getKey().toStringUtf8()));
     } else if (request instanceof RangeRequest || request instanceof StatusRequest) {
@@ -86,6 +88,16 @@ public final class MemberLoad {
     } else {
       lane.after(time, serve);
     }
+  }
+
+  /** Returns the first get of a batch of gets, which costs as much as the whole batch. */
+  private static MessageLite firstGet(MessageLite request) {
+    return request instanceof TxnRequest txn
+            && txn.getCompareCount() == 0
+            && txn.getSuccessCount() > 1
+            && txn.getSuccessList().stream().allMatch(RequestOp::hasRequestRange)
+        ? txn.getSuccess(0).getRequestRange()
+        : request;
   }
 
   private Duration queue() {
