@@ -1,10 +1,12 @@
 package dev.rondo.etcd.integration.batch;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -64,7 +66,8 @@ final class Gathering implements Environment, ClientInterceptor {
             .environment(this)
             .grpc(GrpcTuning.builder().interceptor(this).build())
             .build();
-    etcd.awaitReady(PATIENCE); // until then, gets go alone
+    etcd.awaitReady(PATIENCE);
+    await().until(Calls.over(etcd.connection())::areVersionsKnown); // until then, gets go alone
     return etcd;
   }
 
