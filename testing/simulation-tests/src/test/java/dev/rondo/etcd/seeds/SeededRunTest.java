@@ -115,7 +115,7 @@ class SeededRunTest {
   void theFirstSeedsWithTheDefaultFormBatchesOfGetsAndTheirFaults() {
     Set<String> missing = new TreeSet<>(List.of("batch of gets", "batch with a future revision"));
 
-    for (long seed = 4; seed <= 200 && !missing.isEmpty(); seed += 8) {
+    for (long seed = 3; seed <= 200 && !missing.isEmpty(); seed += 8) {
       missing.removeAll(new SeededRun(seed).run().reached());
     }
 

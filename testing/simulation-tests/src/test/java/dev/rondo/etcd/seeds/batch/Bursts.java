@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Bursts implements SeededWorkload {
   static final String KEYS = DATA + "burst/";
   private static final int KEY_COUNT = 24;
+  private static final int RUSH_GETS = 400;
 
   private interface CallKind {
     void make(Burst burst, String key, Runnable next);
@@ -42,7 +43,60 @@ public final class Bursts implements SeededWorkload {
 
   @Override
   public void start(Application application) {
-    application.repeat(next -> burst(application, () -> rest(application, next)));
+    application.repeat(
+        next -> {
+          Runnable burst = () -> burst(application, () -> rest(application, next));
+          if (!run.isBatching() && loop.chance(0.25)) {
+            rush(application, burst);
+          } else {
+            burst.run();
+          }
+        });
+  }
+
+  /** Makes many gets, and slows them down as a queue would, so that the client batches them. */
+  private void rush(Application application, Runnable next) {
+    delayGets(Duration.ofMillis(6));
+    if (loop.chance(0.2) && !run.hasOneFault()) {
+      run.after(loop.millis(50, 150), () -> cutAll(application));
+    }
+    Burst burst = new Burst(application, application.drawTimeout(), false, Map.of());
+    AtomicInteger left = new AtomicInteger(RUSH_GETS);
+    Runnable ended =
+        afterAll(
+            KEY_COUNT,
+            () -> {
+              delayGets(Duration.ZERO);
+              next.run();
+            });
+    for (int i = 0; i < KEY_COUNT; i++) {
+      keepReading(burst, key(i), left, ended);
+    }
+  }
+
+  private void delayGets(Duration time) {
+    for (var member : run.cluster.members()) {
+      member.load().setWork(key -> key.startsWith(KEYS) ? time : Duration.ZERO);
+    }
+  }
+
+  private void keepReading(Burst burst, String key, AtomicInteger left, Runnable next) {
+    if (left.getAndDecrement() > 0 && run.isWorking() && !burst.application().isClosed()) {
+      CallKind kind = loop.chance(0.002) ? calls::getAtFutureRevision : calls::get;
+      kind.make(burst, key, () -> keepReading(burst, key, left, next));
+    } else {
+      next.run();
+    }
+  }
+
+  /** Returns an action that runs {@code next} when it has itself been run this many times. */
+  private static Runnable afterAll(int times, Runnable next) {
+    AtomicInteger open = new AtomicInteger(times);
+    return () -> {
+      if (open.decrementAndGet() == 0) {
+        next.run();
+      }
+    };
   }
 
   /** Keeps the number of calls in a run small. */
@@ -61,13 +115,7 @@ public final class Bursts implements SeededWorkload {
       run.after(loop.millis(2, 12), () -> cutAll(application));
     }
     double spread = loop.oneOf(List.of(0.01, 1.0, 30.0));
-    AtomicInteger open = new AtomicInteger(size);
-    Runnable ended =
-        () -> {
-          if (open.decrementAndGet() == 0) {
-            next.run();
-          }
-        };
+    Runnable ended = afterAll(size, next);
     for (int i = 0; i < size; i++) {
       String key = key(first + (loop.chance(0.05) ? loop.random().nextInt(size) : i));
       CallKind kind = loop.chance(0.03) ? loop.oneOf(rejected) : loop.oneOf(mix);

@@ -73,9 +73,9 @@ public final class RunContext {
     return seed % 8 == 0;
   }
 
-  /** Returns whether the clients make bursts of calls, as those of every fourth seed do. */
+  /** Returns whether the clients make bursts of calls, as those of two seeds in eight do. */
   public boolean hasBursts() {
-    return seed % 4 == 0;
+    return isBatching() || seed % 8 == 3;
   }
 
   /** Returns whether the run has just one fault, as about a third of all have. */
