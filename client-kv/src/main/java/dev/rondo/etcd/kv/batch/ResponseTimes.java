@@ -19,14 +19,20 @@ final class ResponseTimes {
   /** A queue shows in this many slow responses in a row, over as many unloaded response times. */
   private static final int RUN = 32;
 
+  /** With fewer gets in flight on average, batches would be too small to make up for the wait. */
+  private static final int MIN_CONCURRENCY = 6;
+
   /**
-   * For how many unloaded response times gets keep waiting after the last sign of a queue. The
-   * batches themselves remove that sign.
+   * For how many unloaded response times gets are batched before the client looks for a queue
+   * again. The batches themselves remove the queue, so only separate gets can show whether it
+   * persists.
    */
   private static final int HOLD = 1024;
 
   /** Each response moves an estimate by this fraction, so that outliers have little effect. */
   private static final int STEP = 16;
+
+  private static final long NONE = Long.MAX_VALUE;
 
   private final Scheduler scheduler;
   private final AtomicInteger events = new AtomicInteger(); // counts sent gets and responses
@@ -35,8 +41,10 @@ final class ResponseTimes {
   private volatile long usual; // follows the median; 0 before the first response
   private volatile long busyUntil;
   private long unloaded;
+  private long fastestWhileBusy = NONE;
   private long slowInARow;
   private long slowSince;
+  private long slowTotal; // the sum of the response times since slowSince
 
   ResponseTimes(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -57,9 +65,9 @@ final class ResponseTimes {
   }
 
   /**
-   * Records a response time. Any request can lower the unloaded response time. Only a get that was
-   * alone can raise it, for example after the leader has moved, because otherwise a lasting queue
-   * would come to count as distance.
+   * Records a response time. Any request can lower the unloaded response time. That time must also
+   * be able to rise, for example after the leader has moved, but a lasting queue must not come to
+   * count as distance. So it rises only with a get that was alone, or after a period of batching.
    */
   private synchronized void add(long took, boolean wasAlone, long now) {
     if (usual == 0) {
@@ -69,13 +77,29 @@ final class ResponseTimes {
     long before = usual;
     long step = before / STEP + 1;
     usual = Math.max(before - step, Math.min(before + step, took));
+    if (busyUntil - now > 0) {
+      fastestWhileBusy = Math.min(fastestWhileBusy, took);
+      return;
+    }
+    if (fastestWhileBusy != NONE) {
+      unloaded = fastestWhileBusy;
+      fastestWhileBusy = NONE;
+    }
     unloaded = Math.min(took, wasAlone ? unloaded + step : unloaded);
     if (took <= SLOW * unloaded) {
       slowInARow = 0;
     } else if (++slowInARow == 1) {
       slowSince = now;
-    } else if (slowInARow >= RUN && now - slowSince >= RUN * unloaded) {
-      busyUntil = now + HOLD * unloaded;
+      slowTotal = 0;
+    } else {
+      slowTotal += took;
+      long duration = now - slowSince;
+      if (slowInARow >= RUN && duration >= RUN * unloaded) {
+        slowInARow = 0;
+        if (slowTotal >= MIN_CONCURRENCY * duration) {
+          busyUntil = now + HOLD * unloaded;
+        }
+      }
     }
   }
 

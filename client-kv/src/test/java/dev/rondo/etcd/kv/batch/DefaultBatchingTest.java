@@ -118,6 +118,22 @@ class DefaultBatchingTest {
     assertThat(byDefault.percentileMillis(99)).isLessThan(1.05 * alone.percentileMillis(99));
   }
 
+  @Test
+  void batchingStopsIfTheClusterHasOnlyBecomeMoreDistant() {
+    start("3.6.5");
+    ClosedLoop callers = new ClosedLoop(cluster, connect(), 8);
+    cluster.advance(ofMillis(100));
+
+    cluster.members().forEach(member -> member.delayClients(ofMillis(10)));
+    cluster.advance(ofSeconds(2));
+    assertThat(batches).isNotEmpty();
+    batches.clear();
+    cluster.advance(ofSeconds(20));
+
+    assertThat(batches).isEmpty();
+    assertThat(callers.finish().failed()).isZero();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"FOLLOWER_SLOW", "LEADER_SLOW", "FOLLOWER_FROZEN", "FOLLOWER_ISOLATED"})
   void aFaultyMemberDelaysNoMoreGetsThanWithoutBatching(PassingFault fault) {

@@ -67,6 +67,7 @@ final class Gathering implements Environment, ClientInterceptor {
             .grpc(GrpcTuning.builder().interceptor(this).build())
             .build();
     etcd.awaitReady(PATIENCE);
+    etcd.kv().get("a/connected"); // logs in, which a member may need to show its version
     await().until(Calls.over(etcd.connection())::areVersionsKnown); // until then, gets go alone
     return etcd;
   }
