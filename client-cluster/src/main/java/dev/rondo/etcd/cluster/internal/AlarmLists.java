@@ -61,9 +61,7 @@ public final class AlarmLists {
         });
   }
 
-  /**
-   * The versions that a read-only transaction can crash, 3.5.0 to 3.5.6, include the affected ones.
-   */
+  /** The versions that a read-only transaction can crash include the affected ones. */
   private static boolean isRequestSafe(Calls calls) {
     return calls.areReadTxnsSafe();
   }
