@@ -87,7 +87,13 @@ class AbandonedReadsTest {
 
   @Test
   void getsThatAreCancelledWhileTheEventLoopIsBusyDoNotFillItsQueue() {
-    loop.execute(unblocked::join);
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          blocked.complete(null);
+          unblocked.join();
+        });
+    blocked.join(); // until then, an earlier task of the event loop could still write requests
     streams.count.set(0);
 
     for (int i = 0; i < 200; i++) {

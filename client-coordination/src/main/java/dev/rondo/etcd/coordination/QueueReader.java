@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,11 +46,8 @@ final class QueueReader {
   private static final int FEW_FOREIGN_KEYS = 16;
   private static final int FEW_FOREIGN_BYTES = 64 * 1024;
 
-  /**
-   * The most keys in a page. A page's leases may need a sorted read, which makes etcd load the
-   * values of all these keys.
-   */
-  private static final int PAGE_KEYS = 400;
+  /** The most keys in a sorted read, for which etcd loads the values of all these keys. */
+  private static final int MAX_SORTED_KEYS = 400;
 
   private final Recipes recipes;
   private final QueueRole role;
@@ -201,7 +199,7 @@ final class QueueReader {
    */
   private CompletableFuture<Long> scan(KeyRange keys, Revision revision, List<KeyValue> queue) {
     return calls
-        .send(kv -> kv.scan(keys, scan -> scan.revision(revision).keysOnly().pageSize(PAGE_KEYS)))
+        .send(kv -> kv.scan(keys, scan -> scan.revision(revision).keysOnly()))
         .thenCompose(first -> addPages(first, queue, 0));
   }
 
@@ -227,6 +225,13 @@ final class QueueReader {
     List<KeyValue> possible = page.stream().filter(kv -> role.mayBeContender(kv.key())).toList();
     if (possible.isEmpty() || page.stream().anyMatch(kv -> !kv.lease().isNone())) {
       return completedFuture(possible);
+    }
+    if (page.size() > MAX_SORTED_KEYS) {
+      return withLeases(page.subList(0, MAX_SORTED_KEYS), revision)
+          .thenCompose(
+              first ->
+                  withLeases(page.subList(MAX_SORTED_KEYS, page.size()), revision)
+                      .thenApply(rest -> Stream.concat(first.stream(), rest.stream()).toList()));
     }
     return calls
         .get(

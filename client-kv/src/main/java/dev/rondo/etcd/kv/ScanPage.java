@@ -1,8 +1,5 @@
 package dev.rondo.etcd.kv;
 
-import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
-
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
@@ -13,7 +10,6 @@ import dev.rondo.etcd.kv.range.RangeCursor;
 import dev.rondo.etcd.kv.range.RangeReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * One page of an asynchronous scan over a large range; see {@link AsyncKvClient#scan}. A page is
@@ -50,18 +46,19 @@ public final class ScanPage {
     RangeReader reader = options.isKeysOnly ? withValues.keysOnly() : withValues;
     int maxKeys = options.isPageSizeSet() ? options.pageSize : reader.safePageKeys();
     RangeCursor start = RangeCursor.start(range, options.revision, maxKeys);
-    return observed(reader, steps -> steps.read(start));
+    return read(reader, start);
   }
 
-  private static CompletableFuture<ScanPage> observed(
-      RangeReader reader, Function<RangeReader, CompletableFuture<RangeReader.Page>> read) {
+  private static CompletableFuture<ScanPage> read(RangeReader reader, RangeCursor cursor) {
     return reader
         .calls()
         .observe(
             OPERATION,
             steps ->
                 Operations.map(
-                    OPERATION, read.apply(reader.with(steps)), page -> new ScanPage(reader, page)));
+                    OPERATION,
+                    reader.with(steps).read(cursor),
+                    page -> new ScanPage(reader, page)));
   }
 
   /** Returns the keys of this page, in key order. */
@@ -89,25 +86,7 @@ public final class ScanPage {
       throw new IllegalStateException(
           "next must not be called on the last page of a scan; check isLast() first");
     }
-    return observed(reader, this::readNext);
-  }
-
-  /**
-   * A page with unexpectedly large values can take longer than the timeout on a slow network. So if
-   * no outage explains a timeout, this method tries once more with fewer keys.
-   */
-  private CompletableFuture<RangeReader.Page> readNext(RangeReader steps) {
-    RangeCursor rest = page.rest();
-    CompletableFuture<RangeReader.Page> next = steps.read(rest);
-    return Operations.chain(
-        OPERATION,
-        next,
-        (read, failure) ->
-            hasCode(failure, Code.DEADLINE_EXCEEDED)
-                    && rest.size().keys() > 1
-                    && steps.calls().outageReason().isEmpty()
-                ? steps.read(rest.with(rest.size().afterTimeout()))
-                : next);
+    return read(reader, page.rest());
   }
 
   @Override

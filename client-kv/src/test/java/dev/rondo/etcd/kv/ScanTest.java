@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -260,6 +261,23 @@ class ScanTest {
 
     assertThat(many.scan(KeyRange.all(), scan -> scan.pageSize(1_000))).hasSize(10_000);
     assertThat(asked.get(asked.size() - 1).getLimit()).isEqualTo(1_000);
+  }
+
+  @Test
+  void requestsOnePageAtATimeIfThreeWouldTakeTooMuchMemory() {
+    ByteString large = ByteString.copyFrom(new byte[10_000]);
+    KvClient many =
+        clientOfManyKeys(
+            (request, response) -> {
+              RangeResponse.Builder padded = response.toBuilder();
+              padded.getKvsBuilderList().forEach(found -> found.setValue(large));
+              return padded.build();
+            });
+
+    ScanPage second = many.async().scan(KeyRange.all()).join().next().join();
+
+    assertThat(second.kvs()).hasSize(400);
+    assertThat(asked).hasSize(2);
   }
 
   @Test

@@ -103,6 +103,12 @@ public record Rpc<Q, R>(
      */
     BATCH_OF_GETS,
     /**
+     * A response that exceeds the RPC's limit is no surprise. The client cancels the attempt once
+     * that many bytes have arrived. gRPC's own check would fail the attempt sooner, but then logs a
+     * line for each frame that is still on its way.
+     */
+    QUIET_LIMIT,
+    /**
      * The request must not pass through an L7 proxy, which might repeat it. If the picker chooses a
      * connection through such a proxy, the call fails unsent, with {@code CANCELLED}.
      */
@@ -133,6 +139,11 @@ public record Rpc<Q, R>(
    */
   public Rpc<Q, R> limitedTo(int bytes) {
     return new Rpc<>(operation, method, header, kind, traits, inWireClass, bytes);
+  }
+
+  /** Like {@link #limitedTo}, with the trait {@link Trait#QUIET_LIMIT}. */
+  public Rpc<Q, R> quietlyLimitedTo(int bytes) {
+    return limitedTo(bytes).with(Trait.QUIET_LIMIT);
   }
 
   /** Returns a copy of this RPC with the trait {@link Trait#DIRECT_ONLY}. */

@@ -81,6 +81,7 @@ public final class CallAttempt {
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private @Nullable Token token; // set before the attempt starts
+  private long quietLimit = Long.MAX_VALUE; // in bytes; set before the attempt starts
   private boolean isRead; // set before the attempt starts
   private boolean isCopy; // set before the attempt starts
   private long knownTerm; // set before the attempt starts
@@ -129,6 +130,7 @@ public final class CallAttempt {
    */
   public void setUnary(Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isCopy) {
     this.traits = rpc.traits();
+    this.quietLimit = rpc.has(Rpc.Trait.QUIET_LIMIT) ? rpc.maxResponseBytes() : Long.MAX_VALUE;
     this.isRead = rpc.kind() == Rpc.Idempotency.READ;
     this.earlierEvictions = earlierEvictions;
     this.hedge = hedge;
@@ -402,6 +404,15 @@ public final class CallAttempt {
     if (call != null) {
       evictionReason(why);
       call.cancel(FailureReason.of(why), null);
+    }
+  }
+
+  /** Enforces {@link Rpc.Trait#QUIET_LIMIT}, given how much of the response has arrived. */
+  void responseReached(long bytes) {
+    if (bytes > quietLimit && evictionReason == null) {
+      evict(
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "the response exceeds maximum size " + quietLimit));
     }
   }
 

@@ -86,20 +86,29 @@ public final class MemberPromotion<T> {
     OperationFuture<T> promotion =
         new OperationFuture<>(
             OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
-    var unused = promotion.step(attempt()).whenComplete(promotion::end);
+    var unused = promotion.step(attempt(null)).whenComplete(promotion::end);
     return promotion;
   }
 
-  private CompletableFuture<T> attempt() {
+  /**
+   * Sends the promotion to a member that may receive it.
+   *
+   * @param earlier why an earlier attempt has not reached the leader; null at the first attempt
+   */
+  private CompletableFuture<T> attempt(@Nullable EtcdException earlier) {
     return Operations.chain(
         OPERATION,
         status(calls),
-        (status, failure) ->
-            status != null
-                    && FORWARDS_WITHOUT_USER.matcher(status.getVersion()).matches()
-                    && calls.isAuthEnabled().orElse(true)
-                ? sendToLeader(status)
-                : send.apply(deadline.calls()));
+        (status, failure) -> {
+          if (status == null && earlier != null) { // the version is known to be affected
+            return attemptLater(earlier);
+          }
+          return status != null
+                  && FORWARDS_WITHOUT_USER.matcher(status.getVersion()).matches()
+                  && calls.isAuthEnabled().orElse(true)
+              ? sendToLeader(status)
+              : send.apply(deadline.calls());
+        });
   }
 
   /** Starts again after an election, unless the time is up. Nothing has been sent so far. */
@@ -109,7 +118,7 @@ public final class MemberPromotion<T> {
     }
     CompletableFuture<Boolean> pause = new CompletableFuture<>();
     calls.scheduler().afterOrAtClose(ELECTION_POLL, () -> pause.complete(true));
-    return Operations.thenCall(OPERATION, pause, over -> attempt());
+    return Operations.thenCall(OPERATION, pause, over -> attempt(otherwise));
   }
 
   private CompletableFuture<T> sendToLeader(StatusResponse status) {

@@ -10,13 +10,15 @@ import java.util.List;
  * request at the same time. Immutable.
  *
  * @param keys the maximum number of keys in the next page
+ * @param concurrentRequests how many pages to request at the same time
  * @param maxKeys the maximum number of keys in any page
  * @param ceiling a temporary limit on the number of keys, which is lowered when a response is too
  *     large, and rises again with each page
  * @param shortest the time that the fastest page took. It serves as an estimate of a request's
  *     fixed cost, and any additional time counts as transfer time.
  */
-public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest) {
+public record PageSize(
+    int keys, int concurrentRequests, int maxKeys, double ceiling, Duration shortest) {
   /** The number of keys in the first page. It is small, because the values may be large. */
   private static final int FIRST = 100;
 
@@ -65,7 +67,7 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
   /** Returns the size of the first page. */
   static PageSize first(int maxKeys) {
     int most = (int) Math.min(maxKeys, MAX_KEYS);
-    return new PageSize(Math.min(FIRST, most), most, most, UNMEASURED);
+    return new PageSize(Math.min(FIRST, most), 1, most, most, UNMEASURED);
   }
 
   /**
@@ -73,7 +75,7 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
    *
    * @param took the time that it took to read {@code page}
    * @param bytes the size of the response that contained {@code page}
-   * @param wantedBytes the target for the maximum size of the next response
+   * @param wantedBytes the target for the maximum size of the next responses together
    */
   PageSize after(List<KeyValue> page, Duration took, long bytes, long wantedBytes) {
     if (page.isEmpty()) {
@@ -87,15 +89,15 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
     double raised = Math.min(maxKeys, ceiling * CEILING_GROWTH);
     long grown = Math.min((long) raised, (long) MAX_GROWTH * keys);
     long next = Math.min(grown, Math.min(inTime, inMemory));
-    return new PageSize((int) Math.max(1, next), maxKeys, raised, base);
+    // Concurrent pages help only if nothing but maxKeys keeps a page small.
+    boolean isConcurrent = next == maxKeys && CONCURRENT_REQUESTS * next <= inMemory;
+    int requests = isConcurrent ? CONCURRENT_REQUESTS : 1;
+    return new PageSize((int) Math.max(1, next), requests, maxKeys, raised, base);
   }
 
-  /**
-   * Returns how many pages to request at the same time. If pages have had to shrink because they
-   * were large or slow, concurrent pages would not arrive any sooner.
-   */
-  int concurrentRequests() {
-    return keys == maxKeys ? CONCURRENT_REQUESTS : 1;
+  /** Returns whether this size requests fewer keys at a time than {@code other}. */
+  boolean isSmallerThan(PageSize other) {
+    return (long) keys * concurrentRequests < (long) other.keys * other.concurrentRequests;
   }
 
   /** Returns the target for the number of keys in a {@linkplain UnreadRange section}. */
@@ -109,12 +111,12 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
    */
   PageSize afterTooLarge() {
     int fewer = keys > FIRST ? keys / MAX_GROWTH : keys / 2;
-    return new PageSize(fewer, maxKeys, fewer, shortest);
+    return new PageSize(fewer, 1, maxKeys, fewer, shortest);
   }
 
   /** Returns this size, with at most {@code limit} keys in the next page only. */
   PageSize atMost(long limit) {
-    return new PageSize((int) Math.min(keys, limit), maxKeys, ceiling, shortest);
+    return keys <= limit ? this : new PageSize((int) limit, 1, maxKeys, ceiling, shortest);
   }
 
   /**
@@ -122,6 +124,6 @@ public record PageSize(int keys, int maxKeys, double ceiling, Duration shortest)
    * could time out again and again.
    */
   public PageSize afterTimeout() {
-    return new PageSize(Math.max(1, Math.min(FIRST / 2, keys / 2)), maxKeys, ceiling, UNMEASURED);
+    return new PageSize(Math.max(1, Math.min(FIRST, keys / 2)), 1, maxKeys, ceiling, UNMEASURED);
   }
 }

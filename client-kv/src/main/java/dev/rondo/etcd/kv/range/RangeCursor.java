@@ -172,8 +172,8 @@ public final class RangeCursor {
    */
   RangeCursor after(Map<UnreadRange, Response> responses) {
     Response first = Objects.requireNonNull(responses.get((UnreadRange) first()));
-    long sectionKeys = size.sectionKeys();
-    long wideKeys = isDivided ? 2 * sectionKeys : sectionKeys; // a section may miss its target
+    double sectionKeys = size.sectionKeys();
+    double wideKeys = isDivided ? 2 * sectionKeys : sectionKeys; // a section may miss its target
     PageSize next = first.nextSize();
     List<Part> updated = new ArrayList<>();
     UnaryOperator<UnreadRange> correction = UnaryOperator.identity();
@@ -192,7 +192,7 @@ public final class RangeCursor {
           updated.add(range.after(response.kvs(), response.count() > wideKeys, sectionKeys));
         }
         correction = rest -> rest.following(range, response.count(), sectionKeys);
-        next = response.nextSize().keys() < next.keys() ? response.nextSize() : next;
+        next = response.nextSize().isSmallerThan(next) ? response.nextSize() : next;
       }
     }
     return new RangeCursor(

@@ -37,8 +37,11 @@ public final class RangeReader {
    */
   public static final int MAX_RESTARTS = 3;
 
-  /** The target for the size of a page, if the heap allows it. */
-  private static final int PAGE_BYTES = 8 << 20;
+  /**
+   * The maximum size of the responses that are requested at the same time, unless a page has only
+   * one key. The client aims at half of the limit, because values differ in size.
+   */
+  private static final int MAX_ROUND_BYTES = 16 << 20;
 
   /**
    * A page of a range.
@@ -118,10 +121,11 @@ public final class RangeReader {
     if (cursor.first() instanceof Response page) {
       return CompletableFuture.completedFuture(checked(page, cursor.after(page)));
     }
-    Round round = cursor.nextRound(wantedPageBytes());
+    Round round = cursor.nextRound(maxRoundBytes() / 2);
+    int maxBytes = maxRoundBytes() / round.ranges().size();
     List<CompletableFuture<Response>> sent =
         round.ranges().stream()
-            .map(range -> send(range.keys(), cursor.revision(), cursor.size()))
+            .map(range -> send(range.keys(), cursor.revision(), cursor.size(), maxBytes))
             .toList();
     CompletableFuture<Page> page = collect(round, sent, new HashMap<>(), 0);
     var unused = page.whenComplete((read, failure) -> sent.forEach(each -> each.cancel(false)));
@@ -162,7 +166,8 @@ public final class RangeReader {
     return new Page(page.header(), page.kvs(), rest);
   }
 
-  private CompletableFuture<Response> send(KeyRange range, Revision revision, PageSize size) {
+  private CompletableFuture<Response> send(
+      KeyRange range, Revision revision, PageSize size, int maxBytes) {
     RangeRequest request =
         request(namespace, range)
             .setLimit(size.keys())
@@ -170,7 +175,7 @@ public final class RangeReader {
             .setRevision(revision.value())
             .build();
     long start = calls.scheduler().nanoTime();
-    var limited = size.keys() > 1 ? rpc.limitedTo(maxPageBytes()) : rpc;
+    var limited = size.keys() > 1 ? rpc.quietlyLimitedTo(maxBytes) : rpc;
     CompletableFuture<Response> sent =
         calls.call(limited, request, response -> convert(response, size, start));
     return Operations.chain(
@@ -178,20 +183,12 @@ public final class RangeReader {
         sent,
         (read, failure) ->
             hasCode(failure, Code.RESPONSE_TOO_LARGE) && size.keys() > 1
-                ? send(range, revision, size.afterTooLarge())
+                ? send(range, revision, size.afterTooLarge(), maxBytes)
                 : sent);
   }
 
-  /**
-   * Returns the size above which a page is rejected. It is as high as the heap allows, because etcd
-   * has already done its work for a rejected page, and would have to do it again.
-   */
-  private int maxPageBytes() {
-    return Math.max(1, calls.affordableResponseBytes() / 2);
-  }
-
-  private int wantedPageBytes() {
-    return Math.min(PAGE_BYTES, maxPageBytes() / 2);
+  private int maxRoundBytes() {
+    return Math.min(MAX_ROUND_BYTES, calls.affordableResponseBytes());
   }
 
   /** Returns the size of a key and its value, in bytes. */
@@ -219,7 +216,7 @@ public final class RangeReader {
     }
     long count = hasMore ? Math.max(response.getCount(), kvs.size() + 1L) : kvs.size();
     int bytes = response.getSerializedSize();
-    PageSize next = size.after(kvs, took, bytes, wantedPageBytes());
+    PageSize next = size.after(kvs, took, bytes, maxRoundBytes() / 2);
     return new Response(Wire.header(response.getHeader()), kvs, hasMore, count, bytes, next);
   }
 

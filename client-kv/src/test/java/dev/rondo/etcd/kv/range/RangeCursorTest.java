@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RangeCursorTest {
   private static final PageSize SIZE = PageSize.first(PageSize.MAX_LOADED_KEYS);
   private static final PageSize FULL_SIZE =
-      new PageSize(SIZE.maxKeys(), SIZE.maxKeys(), SIZE.ceiling(), SIZE.shortest());
+      new PageSize(SIZE.maxKeys(), 3, SIZE.maxKeys(), SIZE.ceiling(), SIZE.shortest());
 
   private List<Bytes> keys = List.of();
   private int rounds;

@@ -44,11 +44,11 @@ class SlowNetworkReadTest {
   }
 
   @Test
-  void aScanAsksForFewerKeysIfUnexpectedlyLargeValuesTimeOut() {
-    String large = "x".repeat(30_000);
-    put(900, i -> i < 500 ? "" : large);
-    cluster.member(0).proxy().limit(3_000_000);
+  void aScanGivesUpAnOversizedPageBeforeItTimesOut() {
+    String large = "x".repeat(600_000);
+    put(100, i -> large);
+    cluster.member(0).proxy().limit(5_000_000);
 
-    assertThat(kv.scan(KeyRange.all()).stream().count()).isEqualTo(900);
+    assertThat(etcd.kv().scan(KeyRange.all()).stream().count()).isEqualTo(100);
   }
 }
