@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
@@ -18,7 +17,6 @@ import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
-import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -29,7 +27,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -102,29 +99,23 @@ class AbandonedReadsTest {
     CompletableFuture<RangeResponse> wanted = get(calls);
 
     assertThat(streams.count).hasValue(LIMIT);
+    var put = calls.call(Rpcs.Kv.PUT, PutRequest.getDefaultInstance(), answer -> answer);
+    assertThat(streams.count).as("a write is not held back").hasValue(LIMIT + 1);
     unblocked.complete(null);
     assertThat(wanted).succeedsWithin(PATIENCE);
+    assertThat(put).succeedsWithin(PATIENCE);
   }
 
   @Test
-  void abandonedBatchesKeepRunningAndHoldBackOnlyReads() {
-    for (int i = 1; i <= LIMIT; i++) {
+  void abandonedBatchesKeepRunningWithoutHoldingBackOtherReads() {
+    for (int i = 1; i <= 2 * LIMIT; i++) {
       var batch = calls.call(Rpcs.Kv.BATCHED_GETS, GETS, answer -> answer);
       server.awaitReceived(KVGrpc.getTxnMethod(), i);
       batch.cancel(true);
     }
-    CompletableFuture<RangeResponse> wanted = get(calls);
 
-    Blocking.await(calls.call(Rpcs.Kv.PUT, PutRequest.getDefaultInstance(), answer -> answer));
-    assertThatThrownBy(() -> Blocking.await(get(calls.within(Duration.ofMillis(50)))))
-        .hasMessageContaining("the client is overloaded with cancelled reads");
+    assertThat(get(calls)).succeedsWithin(PATIENCE);
     assertThat(server.calls(KVGrpc.getTxnMethod())).noneMatch(batch -> batch.isCancelled());
-    assertThat(wanted).isNotDone();
-
-    server
-        .calls(KVGrpc.getTxnMethod())
-        .forEach(each -> each.reply(TxnResponse.getDefaultInstance()));
-    assertThat(wanted).succeedsWithin(PATIENCE);
   }
 
   @Test

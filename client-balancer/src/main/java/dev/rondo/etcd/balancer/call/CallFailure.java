@@ -180,7 +180,7 @@ record CallFailure(
   /**
    * Returns the exception for a request that was never sent although endpoints are connected.
    * Either they connected too late, the write was held back from a connection that has stopped
-   * answering, the client is overloaded, or the load balancing policy was waiting for a leader.
+   * answering, or the load balancing policy was waiting for a leader.
    */
   private EtcdException notSent() {
     String timeout = timeoutText();
@@ -189,14 +189,6 @@ record CallFailure(
           "the write was not sent within "
               + timeout
               + ", because etcd has stopped responding. Check the network and the etcd members";
-      return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
-    }
-    if (calls.context().channel().holdsReads()) {
-      String detail =
-          "the request was not sent within "
-              + timeout
-              + ", because the client is overloaded with cancelled reads. Start fewer reads at a"
-              + " time, or let them finish";
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
     }
     if (!calls.context().channel().awaitsLeader()) {

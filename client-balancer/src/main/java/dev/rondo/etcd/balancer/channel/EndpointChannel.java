@@ -170,11 +170,6 @@ public final class EndpointChannel {
     return keeper.current().read(balancer -> balancer.hasUsableMemberOtherThan(avoided), false);
   }
 
-  /** Returns whether a connection takes no new reads, because callers have given up too many. */
-  public boolean holdsReads() {
-    return keeper.current().read(balancer -> balancer.publisher().holdsReads(), false);
-  }
-
   /** Returns whether a member is connected, and the versions of all connected members are known. */
   public boolean areVersionsKnown() {
     return keeper.current().read(EndpointBalancer::areVersionsKnown, false);

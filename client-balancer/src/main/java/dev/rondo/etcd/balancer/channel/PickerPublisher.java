@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives gRPC a new picker whenever the connections that calls may use have changed, or the errors
  * of the unreachable endpoints have changed. Runs in gRPC's synchronization context, except for
- * {@link #leader}, {@link #route}, {@link #awaitsLeader}, {@link #holdsWrites} and {@link
- * #holdsReads}.
+ * {@link #leader}, {@link #route}, {@link #awaitsLeader} and {@link #holdsWrites}.
  */
 final class PickerPublisher {
   private final Helper helper;
@@ -165,11 +164,6 @@ final class PickerPublisher {
   /** See {@link EndpointChannel#holdsWrites}. */
   boolean holdsWrites() {
     return !inEffect.stalled().isEmpty();
-  }
-
-  /** See {@link EndpointChannel#holdsReads}. */
-  boolean holdsReads() {
-    return inEffect.all().stream().anyMatch(EndpointConnection::holdsReads);
   }
 
   /** See {@link EndpointChannel#leader}. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectedMember
     implements MemberProber.StatusListener, QuorumProber.QuorumListener {
+  /** Matches the versions of a cluster whose members all run etcd 3.6 or newer. */
+  private static final Pattern SAFE_CLUSTER = Pattern.compile("(?!3\\.[0-5]\\.)\\d.*");
+
   /**
    * For each error code, a test of whether an error with that code contradicts the member's latest
    * report. For example, {@code NO_LEADER} contradicts a report that includes a leader. A
@@ -159,10 +163,14 @@ public final class ConnectedMember
   /**
    * Returns whether the client knows enough about the member's etcd version to tell whether a
    * read-only transaction can crash the member. A denied status request is enough, because the
-   * affected versions let everyone read the status.
+   * affected versions let everyone read the status. Behind an L7 load balancer, any member may get
+   * a request, so only the version of the whole cluster is enough.
    */
   public boolean isVersionKnown() {
-    return isVersionKnown;
+    MemberReport latest = report;
+    return connection.health().isBalancer()
+        ? latest != null && SAFE_CLUSTER.matcher(latest.clusterVersion()).matches()
+        : isVersionKnown;
   }
 
   /** Returns whether the member had a leader according to its latest report. */

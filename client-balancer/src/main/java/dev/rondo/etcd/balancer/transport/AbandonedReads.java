@@ -13,6 +13,9 @@ import java.util.Set;
  * new reads therefore use another connection, or wait in the channel, where cancelling them costs
  * the event loop and etcd nothing. They wait until all abandoned reads have ended, because only an
  * empty queue lets the event loop read again.
+ *
+ * <p>A batch of gets counts only until it has been written. It is not cancelled, so it may then
+ * wait a long time for a quorum, which must not hold back other reads.
  */
 final class AbandonedReads {
   private static final int LIMIT = 16;
@@ -34,10 +37,6 @@ final class AbandonedReads {
       return true;
     }
     return false;
-  }
-
-  boolean isOverloaded() {
-    return isOverloaded;
   }
 
   /**

@@ -372,6 +372,14 @@ public final class AttemptStream extends ClientStreamTracer {
     if (progress == Progress.STARTED) {
       progress = Progress.SENT;
     }
+    if (isSentBatch()) {
+      connection.forgetAbandoned(this);
+    }
+  }
+
+  /** Returns whether this is a batch of gets that has left gRPC's write queue. */
+  boolean isSentBatch() {
+    return attempt.isBatchOfGets() && progress != Progress.STARTED;
   }
 
   @Override

@@ -196,6 +196,10 @@ public final class CallAttempt {
         && (kind == Kind.WRITE || kind == Kind.READ);
   }
 
+  boolean isBatchOfGets() {
+    return traits.contains(Rpc.Trait.BATCH_OF_GETS);
+  }
+
   /** Returns whether this is a unary call that changes nothing. */
   boolean isRead() {
     return isRead;

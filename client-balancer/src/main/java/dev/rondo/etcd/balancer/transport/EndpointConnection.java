@@ -500,20 +500,15 @@ public final class EndpointConnection {
     closeSocketIfIdle();
   }
 
-  /** Returns whether new reads have to wait because of {@link AbandonedReads}. */
-  public boolean holdsReads() {
-    return abandoned.isOverloaded();
-  }
-
   /** Records that the caller of a read on this connection has given up. */
   void abandoned(AttemptStream read) {
     abandoned.add(read);
-    if (!contains(read)) {
+    if (!contains(read) || read.isSentBatch()) {
       forgetAbandoned(read);
     }
   }
 
-  private void forgetAbandoned(AttemptStream stream) {
+  void forgetAbandoned(AttemptStream stream) {
     if (abandoned.remove(stream)) {
       onStreamFree.run();
     }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class Batch {
   private final BatchKind kind;
   private final BatchLimits limits;
+  private final int maxResponseBytes; // applies only to gets
   private final Runnable onEnd;
   private volatile List<BatchedCall<?>> calls;
   private volatile @Nullable SpaceCheck spaceCheck; // only for a batch of several deletes
@@ -50,6 +51,17 @@ final class Batch {
    * @param onEnd runs once, when the calls have completed or have been sent individually
    */
   Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onEnd) {
+    this(kind, limits, calls, Integer.MAX_VALUE, onEnd);
+  }
+
+  /** Creates a batch whose gets are sent individually if its response exceeds the given size. */
+  Batch(
+      BatchKind kind,
+      BatchLimits limits,
+      List<BatchedCall<?>> calls,
+      int maxResponseBytes,
+      Runnable onEnd) {
+    this.maxResponseBytes = maxResponseBytes;
     this.kind = kind;
     this.limits = limits;
     this.calls = calls;
@@ -130,7 +142,8 @@ final class Batch {
     }
     if (kind.isRead()) {
       Calls shared = sharedCalls();
-      var gets = Rpcs.Kv.BATCHED_GETS.limitedTo(shared.affordableResponseBytes());
+      int limit = Math.min(maxResponseBytes, shared.affordableResponseBytes());
+      var gets = Rpcs.Kv.BATCHED_GETS.quietlyLimitedTo(limit);
       return shared.call(gets, txn.build(), Function.identity());
     }
     return new WriteSender(sharedCalls(), calls.get(0).guards().and(conditions))

@@ -18,6 +18,12 @@ import java.util.function.Function;
  * flight, and closing the connection fails those requests.
  */
 final class Batcher {
+  /**
+   * The most data that a get waits for on behalf of other callers, who may even have cancelled
+   * their gets. It is twice the size that {@link BatchLimits} aims at.
+   */
+  private static final int MAX_RESPONSE_BYTES = 2 << 20;
+
   private final Scheduler scheduler;
   private final BatchLimits limits;
   private final ResponseTimes times;
@@ -78,7 +84,7 @@ final class Batcher {
           }
           ended(kind, request);
         };
-    new Batch(kind, limits, request.calls, onEnd).start();
+    new Batch(kind, limits, request.calls, MAX_RESPONSE_BYTES, onEnd).start();
   }
 
   /**

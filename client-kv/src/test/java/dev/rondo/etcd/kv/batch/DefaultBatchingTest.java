@@ -15,6 +15,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
@@ -177,6 +178,18 @@ class DefaultBatchingTest {
     assertThat(!batches.isEmpty()).as("by default").isEqualTo(isBatched);
     load(kv.with(call -> call.batching(true)));
     assertThat(!batches.isEmpty()).as("with batching").isEqualTo(isBatched);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REQUESTS, false", "CONNECTIONS, true"})
+  void behindOneAddressGetsAreBatchedOnlyIfTheClientCanAskEachMemberForItsVersion(
+      Addressing front, boolean isBatched) {
+    startBusy("3.5.16");
+    Connection connection = cluster.newProcess(front).connect(Connection.builder());
+
+    load(KvClient.over(connection).async());
+
+    assertThat(!batches.isEmpty()).isEqualTo(isBatched);
   }
 
   @Test

@@ -114,7 +114,7 @@ class BatchFailuresTest extends BatchingClient {
   @ValueSource(ints = {100_000, 1_000_000})
   void getsSucceedIfTheirValuesHaveSuddenlyBecomeLarge(int bytes) {
     Gathering other = new Gathering();
-    try (Etcd limited = other.connect(server.client().maxResponseBytes(5_000_000))) {
+    try (Etcd limited = other.connect(server.client())) {
       limited.kv().getAll(Collections.nCopies(500, key(0))); // batches have their full size now
       plain.put(key(0), "x".repeat(bytes));
 
