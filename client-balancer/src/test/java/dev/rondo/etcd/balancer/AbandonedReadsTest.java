@@ -128,7 +128,7 @@ class AbandonedReadsTest {
     await().until(server.calls(KVGrpc.getTxnMethod()).get(0)::isCancelled);
   }
 
-  /** Counts the gets that gRPC has handed to a connection. */
+  /** Counts the calls that gRPC has handed to a connection. */
   private static final class StreamCounter extends ClientStreamTracer.Factory
       implements ClientInterceptor {
     final AtomicInteger count = new AtomicInteger();
@@ -136,8 +136,8 @@ class AbandonedReadsTest {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      boolean isGet = "Range".equals(method.getBareMethodName()) && CallAttempt.of(options) != null;
-      return next.newCall(method, isGet ? options.withStreamTracerFactory(this) : options);
+      boolean isCall = CallAttempt.of(options) != null; // and not a probe
+      return next.newCall(method, isCall ? options.withStreamTracerFactory(this) : options);
     }
 
     @Override
