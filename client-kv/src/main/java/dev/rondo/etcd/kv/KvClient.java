@@ -838,8 +838,9 @@ public class KvClient {
    *
    * @param options sets the maximum size of the cache, and whether to open it without waiting for
    *     etcd
-   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if a page of the range does not
-   *     arrive within the call timeout, or with another code if etcd rejects the read or the watch
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if the cache is not ready within the
+   *     call timeout, which starts again with each full page of 400 keys, or with another code if
+   *     etcd rejects the read or the watch
    * @throws dev.rondo.etcd.kv.cache.CacheEndedException if the range exceeds the maximum size
    */
   public KeyCache cache(KeyRange range, Consumer<CacheOptions> options) {

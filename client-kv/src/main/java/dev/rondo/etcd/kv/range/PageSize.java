@@ -27,7 +27,7 @@ public record PageSize(
    * size, and the size of earlier values says nothing about the next ones, so only this number
    * bounds the memory that a page takes in etcd.
    */
-  static final int MAX_LOADED_KEYS = 400;
+  public static final int MAX_LOADED_KEYS = 400;
 
   /** The most keys in a page that etcd serves from its index, without loading any value. */
   static final int MAX_INDEXED_KEYS = 2_000;

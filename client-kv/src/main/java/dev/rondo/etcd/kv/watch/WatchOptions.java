@@ -71,7 +71,8 @@ public final class WatchOptions {
    * then all later changes. This option implies {@link #resyncWhenCompacted()}.
    *
    * <p>If the watch has a listener, the call that starts the watch completes only after the
-   * listener has processed all pages. The timeout of that call starts again with each page.
+   * listener has processed all pages. The time that this takes counts towards the timeout of that
+   * call, which starts again with each full page of 400 keys.
    */
   public WatchOptions currentFirst() {
     return currentFirst(true);

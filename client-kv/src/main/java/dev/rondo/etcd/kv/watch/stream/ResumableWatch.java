@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.range.PageSize;
 import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -507,8 +508,8 @@ final class ResumableWatch implements WatchBuffer.Owner {
     if (!delivery.hasListener()) {
       attempts.handOut(); // the application needs the watch in order to consume the pages
     }
-    if (!page.isLast()) {
-      startDeadline(); // each page has its own timeout, so that a range of any size can be read
+    if (page.kvs().size() >= PageSize.MAX_LOADED_KEYS) {
+      startDeadline(); // otherwise the round trips would limit the number of keys in a range
     }
     return isTaken;
   }
