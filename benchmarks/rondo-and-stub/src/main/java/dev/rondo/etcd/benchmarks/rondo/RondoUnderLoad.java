@@ -181,7 +181,7 @@ public final class RondoUnderLoad implements LoadClient {
       case CACHE ->
           choose(
               api,
-              () -> sizeAndClose(held(kv.cache(range))),
+              () -> sizeAndClose(held(kv.cache(range, limits -> limits.maxKeys(data.size())))),
               () -> async.cache(range).thenApply(RondoUnderLoad::sizeAndClose),
               () -> {
                 try (TypedCache<String> cache = typed.cache()) {
