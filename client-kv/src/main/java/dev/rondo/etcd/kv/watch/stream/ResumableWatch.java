@@ -461,7 +461,7 @@ final class ResumableWatch implements WatchBuffer.Owner {
    *
    * @param cause why the latest attempt could not read its remaining pages
    */
-  boolean resyncKeepsFailing(int restarts, EtcdException cause) {
+  boolean shouldRestartResync(int restarts, EtcdException cause) {
     EtcdException failure =
         EtcdException.of(
             Code.COMPACTED,

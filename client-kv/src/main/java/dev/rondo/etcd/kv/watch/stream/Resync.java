@@ -136,7 +136,7 @@ final class Resync {
     revision = Revision.NONE;
     if (!hadPages || ++restarts == 1) {
       startLater();
-    } else if (watch.resyncKeepsFailing(restarts, cause)) {
+    } else if (watch.shouldRestartResync(restarts, cause)) {
       startAfter(restartBackoff.next());
     }
   }
