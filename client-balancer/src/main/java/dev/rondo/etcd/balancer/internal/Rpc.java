@@ -103,9 +103,9 @@ public record Rpc<Q, R>(
      */
     BATCH_OF_GETS,
     /**
-     * A response that exceeds the RPC's limit is no surprise. The client cancels the attempt once
-     * that many bytes have arrived. gRPC's own check would fail the attempt sooner, but then logs a
-     * line for each frame that is still on its way.
+     * The client enforces the RPC's size limit itself, by cancelling the attempt once more bytes
+     * have arrived. gRPC's own check would fail the attempt sooner, but then logs a line for each
+     * frame that is still on its way. This is for RPCs whose responses often exceed the limit.
      */
     QUIET_LIMIT,
     /**
