@@ -17,7 +17,9 @@ import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.StatusRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
@@ -245,8 +247,16 @@ final class AttemptSender<Q, R> {
    * Returns the request as a message class of {@code client-wire}, so that its fields can be
    * inspected. The jetcd bridge sends requests of other classes.
    */
-  Object wireRequest() {
+  private Object wireRequest() {
     return rpc.inWireClass().apply(request);
+  }
+
+  /** Returns whether the call is a read that {@linkplain Hedge#isSmall costs a member little}. */
+  boolean isSmallRead() {
+    Object wire = wireRequest();
+    return wire instanceof StatusRequest
+        || rpc.has(Rpc.Trait.BATCH_OF_GETS)
+        || (wire instanceof RangeRequest range && range.getRangeEnd().isEmpty());
   }
 
   /**
@@ -351,13 +361,9 @@ final class AttemptSender<Q, R> {
 
   private void cancel(ClientCall<Q, R> call, CallAttempt attempt, String reason) {
     attempt.abandoned();
-    if (!isBatchOfGets() || attempt.withdraw()) {
+    if (!attempt.isBatchOfGets() || attempt.withdraw()) {
       call.cancel(reason, null);
     }
-  }
-
-  boolean isBatchOfGets() {
-    return rpc.has(Rpc.Trait.BATCH_OF_GETS);
   }
 
   /**

@@ -147,8 +147,8 @@ public record GrpcCalls(
   }
 
   @Override
-  public boolean doAllMembersCheckGets() {
-    return context.channel().cluster().doAllMembersCheckGets();
+  public boolean isAtLeastEtcd37() {
+    return context.channel().cluster().isAtLeastEtcd37();
   }
 
   @Override

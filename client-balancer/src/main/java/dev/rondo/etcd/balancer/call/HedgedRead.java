@@ -3,8 +3,6 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.Hedge;
-import dev.rondo.etcd.wire.RangeRequest;
-import dev.rondo.etcd.wire.StatusRequest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +28,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
 
   @Override
   public boolean isSmall() {
-    Object request = sender.wireRequest();
-    return request instanceof StatusRequest
-        || sender.isBatchOfGets()
-        || (request instanceof RangeRequest range && range.getRangeEnd().isEmpty());
+    return sender.isSmallRead();
   }
 
   @Override

@@ -34,8 +34,8 @@ public final class KnownCluster {
   private static final Pattern FRAGILE_VERSION =
       Pattern.compile("3\\.([0-3]\\.\\d+|4\\.(1?\\d|2[0-2])|5\\.[0-6])(\\D.*)?");
 
-  /** Matches etcd 3.7 and newer, where every member checks the gets of a transaction. */
-  private static final Pattern CHECKS_GETS =
+  /** Matches etcd 3.7 and newer. */
+  private static final Pattern AT_LEAST_3_7 =
       Pattern.compile("(3\\.([7-9]|\\d{2,})|([4-9]|\\d{2,})\\.\\d+)\\..*");
 
   /**
@@ -55,7 +55,7 @@ public final class KnownCluster {
   private final ForeignResponses foreignResponses = new ForeignResponses();
   private volatile LeaderTracker leader = new LeaderTracker();
   private volatile boolean areReadTxnsSafe;
-  private volatile boolean doAllMembersCheckGets;
+  private volatile boolean isAtLeastEtcd37;
   private volatile List<AlarmMember> alarms = List.of();
 
   // The following fields are written under the lock, and read for every response.
@@ -236,8 +236,7 @@ public final class KnownCluster {
   public synchronized void reached(
       MemberKey member, @Nullable MemberReport report, boolean isAlone) {
     wasReached = true;
-    doAllMembersCheckGets =
-        report != null && CHECKS_GETS.matcher(report.clusterVersion()).matches();
+    isAtLeastEtcd37 = report != null && AT_LEAST_3_7.matcher(report.clusterVersion()).matches();
     String version = report == null ? "" : report.version();
     if (isAlone && !version.isEmpty()) {
       fragile.removeIf(earlier -> earlier.endpoint().equals(member.endpoint()));
@@ -260,8 +259,8 @@ public final class KnownCluster {
   }
 
   /** Returns whether the latest report shows that no member is older than etcd 3.7. */
-  public boolean doAllMembersCheckGets() {
-    return doAllMembersCheckGets;
+  public boolean isAtLeastEtcd37() {
+    return isAtLeastEtcd37;
   }
 
   synchronized void choose(long clusterId) {

@@ -264,11 +264,8 @@ public interface Calls {
     return Route.DIRECT;
   }
 
-  /**
-   * Returns whether all members, connected or not, are known to check the gets of a transaction
-   * that writes. etcd does that since 3.7.
-   */
-  default boolean doAllMembersCheckGets() {
+  /** Returns whether all members, connected or not, are known to run etcd 3.7 or newer. */
+  default boolean isAtLeastEtcd37() {
     return true;
   }
 

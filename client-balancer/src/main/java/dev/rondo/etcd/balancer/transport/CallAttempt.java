@@ -196,7 +196,7 @@ public final class CallAttempt {
         && (kind == Kind.WRITE || kind == Kind.READ);
   }
 
-  boolean isBatchOfGets() {
+  public boolean isBatchOfGets() {
     return traits.contains(Rpc.Trait.BATCH_OF_GETS);
   }
 

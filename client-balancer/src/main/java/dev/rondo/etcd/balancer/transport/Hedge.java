@@ -8,7 +8,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
  */
 public interface Hedge {
   /**
-   * Returns whether the read is cheap for a member, because it asks for a single key or for the
+   * Returns whether the read is cheap for a member, because it asks only for single keys or for the
    * member's status.
    */
   boolean isSmall();

@@ -105,8 +105,8 @@ public final class RangeReader {
 
   /** Returns the most keys that a page may have if nothing is known about their values. */
   public int safePageKeys() {
-    // etcd reads a page of keys from its index since 3.7, the release that also checks gets.
-    boolean isIndexed = isKeysOnly && calls.doAllMembersCheckGets();
+    // Before 3.7, etcd loads the values even for a keys-only page.
+    boolean isIndexed = isKeysOnly && calls.isAtLeastEtcd37();
     return isIndexed ? PageSize.MAX_INDEXED_KEYS : PageSize.MAX_LOADED_KEYS;
   }
 

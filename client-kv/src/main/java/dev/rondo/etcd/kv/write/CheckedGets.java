@@ -44,7 +44,7 @@ record CheckedGets(
     List<List<RequestOp>> needPermissionCheck,
     boolean areCheckedByEtcd) {
   static CheckedGets of(TxnRequest txn, Calls calls) {
-    if (calls.doAllMembersCheckGets()) {
+    if (calls.isAtLeastEtcd37()) {
       return new CheckedGets(txn, txn, List.of(), true);
     }
     if (!calls.hasCredentials()) {

@@ -256,7 +256,7 @@ class FailingGetTest {
     try (Guarded guarded = Guarded.start(backend);
         Etcd alice = alice(guarded)) {
       Revision old = alice.kv().put("a/price", "1").header().revision();
-      await().until(Calls.over(alice.connection())::doAllMembersCheckGets);
+      await().until(Calls.over(alice.connection())::isAtLeastEtcd37);
 
       assertRejected(
           alice.kv(),
