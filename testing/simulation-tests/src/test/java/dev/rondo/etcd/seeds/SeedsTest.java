@@ -70,7 +70,8 @@ class SeedsTest {
         15_001_698,
         125_000_052,
         127_001_105,
-        127_004_502
+        127_004_502,
+        128_004_777
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);

@@ -8,13 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the times in which one process reaches no member that is part of a quorum. After a restore
- * with a new cluster ID, the process first has to reach all members once.
+ * with a new cluster ID, the process first has to reach all members for long enough to accept that
+ * ID.
  */
 public final class OutageTracker {
   private final SimulatedCluster cluster;
   private final FaultLog log;
   private final SimulatedProcess process;
   private final Duration reconnect;
+  private final Duration idCheck;
   private @Nullable LoggedFault outage;
   private boolean isSwitchPending;
 
@@ -22,13 +24,19 @@ public final class OutageTracker {
    * Creates a tracker.
    *
    * @param reconnect how long after its fault a member counts as reached
+   * @param idCheck how long the client needs at all members to accept a new cluster ID
    */
   public OutageTracker(
-      SimulatedCluster cluster, FaultLog log, SimulatedProcess process, Duration reconnect) {
+      SimulatedCluster cluster,
+      FaultLog log,
+      SimulatedProcess process,
+      Duration reconnect,
+      Duration idCheck) {
     this.cluster = cluster;
     this.log = log;
     this.process = process;
     this.reconnect = reconnect;
+    this.idCheck = idCheck;
   }
 
   /** Records a restore with a new cluster ID, which the client checks at all its endpoints. */
@@ -43,8 +51,11 @@ public final class OutageTracker {
 
   /** Begins or ends an outage, by the present state of the cluster. */
   public void update() {
-    isSwitchPending &= !cluster.members().stream().allMatch(this::serves);
-    boolean isServed = !isSwitchPending && cluster.members().stream().anyMatch(this::serves);
+    isSwitchPending &=
+        !cluster.members().stream().allMatch(member -> hasServedFor(member, idCheck));
+    boolean isServed =
+        !isSwitchPending
+            && cluster.members().stream().anyMatch(member -> hasServedFor(member, reconnect));
     if (!isServed && outage == null) {
       outage = log.begin(FaultEffect.OUTAGE, null, process);
     } else if (isServed && outage != null) {
@@ -53,9 +64,9 @@ public final class OutageTracker {
     }
   }
 
-  private boolean serves(SimulatedMember member) {
+  private boolean hasServedFor(SimulatedMember member, Duration time) {
     return cluster.consensus().isInQuorum(member)
-        && log.since(cluster.loop().now() - reconnect.toNanos(), process)
+        && log.since(cluster.loop().now() - time.toNanos(), process)
             .noneMatch(
                 fault ->
                     fault.concerns(member)

@@ -52,6 +52,9 @@ final class ManualTimes {
   /** endpoints.md, Connections: the longest pause between two attempts to connect. */
   static final long RECONNECT = 500;
 
+  /** backup-and-restore.md, A new cluster ID: the connections in a row that must report it. */
+  static final int ID_CHECKS_AT_PROXY = 10;
+
   /** when-a-member-fails.md, Authentication during a failure: a login leaves a silent member. */
   private static final long SILENT_LOGIN = 4_000;
 

@@ -49,8 +49,10 @@ public final class ProgressChecks {
     this.process = process;
     this.client = client;
     this.times = new ManualTimes(client, faults);
+    Duration reconnect = Duration.ofMillis(ManualTimes.RECONNECT);
+    int idChecks = process.front().hasSidecar() ? ManualTimes.ID_CHECKS_AT_PROXY : 1;
     this.outages =
-        new OutageTracker(cluster, faults, process, Duration.ofMillis(ManualTimes.RECONNECT));
+        new OutageTracker(cluster, faults, process, reconnect, reconnect.multipliedBy(idChecks));
   }
 
   public OutageTracker outages() {
