@@ -77,7 +77,7 @@ final class QueueJoin {
    * @param onlyIfFree whether to put the key only if no competing key exists
    */
   void start(boolean onlyIfFree) {
-    if (onlyIfFree && queue.isCrowded()) {
+    if (onlyIfFree && !queue.isUncrowded()) {
       putIfListedAsFree();
     } else {
       put(onlyIfFree);
@@ -90,9 +90,10 @@ final class QueueJoin {
   }
 
   /**
-   * Lists the queue, and joins it only if it has no contender. A condition on the range would make
-   * etcd load all foreign keys and their values while other writes wait. If callers joined without
-   * any check, the keys of failed attempts would make the next attempts fail too.
+   * Lists the queue, and joins it only if it has no contender. A condition on the range makes every
+   * member load all foreign keys and their values while other writes wait, so the put has that
+   * condition only if the range is known not to be crowded. If callers joined without any check,
+   * the keys of failed attempts would make the next attempts fail too.
    */
   private void putIfListedAsFree() {
     var unused =
@@ -101,7 +102,7 @@ final class QueueJoin {
             .whenComplete(
                 (found, thrown) -> {
                   if (thrown == null && found.keys().isEmpty()) {
-                    put(false);
+                    put(/* onlyIfFree= */ queue.isUncrowded());
                   } else if (thrown == null) {
                     owner.onTaken();
                   } else if (queue.shouldReadAgain(CompletionExceptions.unwrapped(thrown))) {

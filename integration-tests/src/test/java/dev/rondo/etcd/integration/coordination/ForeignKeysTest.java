@@ -100,7 +100,7 @@ class ForeignKeysTest {
     }
 
     assertFewValuesWereRead();
-    assertThat(rangeConditions.count()).as("conditions that load the whole range").isEqualTo(1);
+    assertThat(rangeConditions.count()).as("conditions that load the whole range").isZero();
     assertThat(log.text().lines().filter(line -> line.contains("shares its prefix")))
         .singleElement()
         .asString()

@@ -26,10 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.logging.Handler;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -83,31 +82,40 @@ class LargeValuesInRangeTest {
 
   @ParameterizedTest
   @MethodSource("stores")
-  void eachWayOfReadingIsSilentAndNeedsLittleMemoryInEtcd(EtcdBackend backend, Store store) {
-    Map<String, ToLongFunction<KvClient>> reads =
-        Map.of(
-            "scan",
-            kv -> kv.scan(RANGE).stream().count(),
-            "keys-only scan",
-            kv -> kv.scan(RANGE, s -> s.keysOnly()).stream().count(),
-            "cache",
-            LargeValuesInRangeTest::cache,
-            "resync",
-            LargeValuesInRangeTest::resync);
+  void eachWayOfReadingNeedsLittleMemoryInEtcd(EtcdBackend backend, Store store) {
+    Handler grpcLog = new StreamHandler(System.err, new SimpleFormatter());
+    Logger grpc = Logger.getLogger("io.grpc");
+    grpc.addHandler(grpcLog);
     try (EtcdCluster cluster = backend.cluster().flag("--snapshot-count=100").start()) {
+      // A restarted member is no baseline, because a read reuses the memory left from its start.
+      long limit = anonymousBytes(cluster.member(0)) + MAX_GROWTH_BYTES;
       fill(cluster, store);
-      reads.forEach(
-          (name, read) -> {
-            EtcdMember member = cluster.member(0);
-            member.kill(); // a new process has no free memory left over from earlier work
-            member.restart();
-            member.awaitReady(PATIENCE);
-            try (Etcd etcd = connect(cluster)) {
-              long growth = memoryGrowth(member, () -> read.applyAsLong(etcd.kv()));
-              System.out.printf("%s, %s: etcd grew by %d MB%n", backend, name, growth / 1_000_000);
-              assertThat(growth).as(name).isLessThan(MAX_GROWTH_BYTES);
-            }
-          });
+
+      checkMemory(
+          cluster,
+          limit,
+          "scan",
+          etcd -> assertThat(etcd.kv().scan(RANGE).stream().count()).isEqualTo(KEYS));
+      checkMemory(
+          cluster,
+          limit,
+          "keys-only scan",
+          etcd ->
+              assertThat(etcd.kv().scan(RANGE, s -> s.keysOnly()).stream().count())
+                  .isEqualTo(KEYS));
+      checkMemory(cluster, limit, "cache", etcd -> assertThat(cache(etcd.kv())).isEqualTo(KEYS));
+      checkMemory(cluster, limit, "resync", etcd -> assertThat(resync(etcd.kv())).isEqualTo(KEYS));
+      grpcLog.flush();
+      assertThat(log.text()).doesNotContain("io.grpc", "WARN");
+
+      // The lock warns that its name is a prefix of other keys.
+      checkMemory(
+          cluster,
+          limit,
+          "lock",
+          etcd -> etcd.coordination().lock("/registry").tryAcquire().orElseThrow().close());
+    } finally {
+      grpc.removeHandler(grpcLog);
     }
   }
 
@@ -153,24 +161,25 @@ class LargeValuesInRangeTest {
     return keys.get();
   }
 
-  /** Runs a read that returns its number of keys, and checks that it logs nothing. */
-  private long memoryGrowth(EtcdMember member, Supplier<Long> read) {
-    Handler grpcLog = new StreamHandler(System.err, new SimpleFormatter());
-    Logger grpc = Logger.getLogger("io.grpc");
-    grpc.addHandler(grpcLog);
-    long before = anonymousBytes(member);
-    AtomicLong peak = new AtomicLong();
-    CompletableFuture<Long> keys = CompletableFuture.supplyAsync(read);
-    await()
-        .atMost(PATIENCE)
-        .pollInterval(Duration.ofMillis(5))
-        .until(() -> peak.accumulateAndGet(anonymousBytes(member), Math::max) > 0 && keys.isDone());
-    grpcLog.flush();
-    grpc.removeHandler(grpcLog);
+  private static void checkMemory(
+      EtcdCluster cluster, long limit, String name, Consumer<Etcd> read) {
+    EtcdMember member = cluster.member(0);
+    member.kill(); // etcd is slow to return the memory of earlier work
+    member.restart();
+    member.awaitReady(PATIENCE);
+    try (Etcd etcd = connect(cluster)) {
+      AtomicLong peak = new AtomicLong();
+      CompletableFuture<Void> done = CompletableFuture.runAsync(() -> read.accept(etcd));
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(5))
+          .until(
+              () -> peak.accumulateAndGet(anonymousBytes(member), Math::max) > 0 && done.isDone());
+      done.join();
 
-    assertThat(keys.join()).isEqualTo(KEYS);
-    assertThat(log.text()).doesNotContain("io.grpc", "WARN");
-    return peak.get() - before;
+      System.out.printf("%s: etcd had %d MB%n", name, peak.get() / 1_000_000);
+      assertThat(peak.get()).as(name).isLessThan(limit);
+    }
   }
 
   /** Leaves out the pages of etcd's database file, which the kernel can drop at any time. */
