@@ -100,7 +100,9 @@ public final class MemberPromotion<T> {
         OPERATION,
         status(calls),
         (status, failure) -> {
-          if (status == null && earlier != null) { // the version is known to be affected
+          if (earlier != null // the version is known to be affected
+              && failure instanceof EtcdException known
+              && known.code().category() == Code.Category.RETRY_LATER) {
             return attemptLater(earlier);
           }
           return status != null

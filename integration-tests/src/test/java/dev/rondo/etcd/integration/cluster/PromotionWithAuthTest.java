@@ -21,16 +21,19 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.wire.StatusRequest;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.grpc.CallOptions;
@@ -267,6 +270,31 @@ class PromotionWithAuthTest {
       }
       leader.proxy().heal();
 
+      assertThatThrownBy(promotion::join).hasMessageContaining("the client was closed");
+    }
+  }
+
+  @Test
+  void closingTheClientFailsAPromotionThatWaitsForAnElection() {
+    RequestCounter steps = RequestCounter.ofMessages(StatusRequest.class::isInstance);
+    try (Guarded guarded = Guarded.start(twoVoters(AFFECTED))) {
+      EtcdMember leader = guarded.cluster.leader();
+      Endpoint follower = Endpoint.parse(guarded.cluster.followers().get(0).endpoint());
+      GrpcTuning counting = GrpcTuning.builder().interceptor(steps).build();
+      CompletableFuture<?> promotion;
+      try (Etcd etcd =
+          atFollower(guarded.cluster).user(ROOT, ROOT_PASSWORD).grpc(counting).build()) {
+        MemberId learner = startLearner(guarded.cluster, etcd);
+        leader.kill();
+        await()
+            .ignoreExceptions()
+            .until(() -> etcd.maintenance().status(follower).leader().value() == 0);
+        var before = steps.count();
+        promotion = etcd.cluster().with(call -> call.timeout(PATIENCE)).async().promote(learner);
+        await().until(() -> steps.count() > before + 2);
+      }
+
+      await().until(promotion::isDone);
       assertThatThrownBy(promotion::join).hasMessageContaining("the client was closed");
     }
   }
