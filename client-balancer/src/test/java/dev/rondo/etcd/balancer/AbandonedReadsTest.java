@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that reads whose callers have given up cause only a bounded amount of work. */
 @Timeout(60)
@@ -116,6 +118,25 @@ class AbandonedReadsTest {
 
     assertThat(get(calls)).succeedsWithin(PATIENCE);
     assertThat(server.calls(KVGrpc.getTxnMethod())).noneMatch(batch -> batch.isCancelled());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAbandonedBatchIsCancelledOnceItsResponseHasBegun(boolean hasBegunBefore) {
+    var batch = calls.call(Rpcs.Kv.BATCHED_GETS, GETS, answer -> answer);
+    server.awaitReceived(KVGrpc.getTxnMethod(), 1);
+    var received = server.calls(KVGrpc.getTxnMethod()).get(0);
+
+    if (hasBegunBefore) {
+      received.sendHeaders();
+      Blocking.await(get(calls)); // its response follows those headers
+      batch.cancel(true);
+    } else {
+      batch.cancel(true);
+      received.sendHeaders();
+    }
+
+    await().until(received::isCancelled);
   }
 
   @Test

@@ -222,6 +222,11 @@ final class AttemptFailure extends RuntimeException {
     return code == Code.PERMISSION_DENIED && detail.contains("etcdserver: permission denied");
   }
 
+  /** Returns whether a server, such as a proxy, has answered with an HTTP error instead of gRPC. */
+  boolean isHttpError() {
+    return stage == Stage.SERVER && FailureReason.isForeignAnswer(detail);
+  }
+
   boolean isUnknownToken() {
     return stage == Stage.UNKNOWN_TOKEN;
   }

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.balancer.transport.PickRequest;
@@ -51,6 +52,9 @@ final class AttemptSender<Q, R> {
    * own event loop has stopped. Otherwise the login waits until its own timeout.
    */
   private static final Duration LOGIN_FALLBACK_TIMEOUT = Duration.ofSeconds(30);
+
+  /** One message more than expected, so that gRPC detects a server that sends too many. */
+  private static final int MESSAGES = 2;
 
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
@@ -181,9 +185,11 @@ final class AttemptSender<Q, R> {
     attempt.setToken(token);
     attempt.setKnownTerm(startPosition.term());
     call.start(
-        new ResponseListener(attempt, ended, isStream ? call::halfClose : null),
+        new ResponseListener(call, attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
-    call.request(2); // ask for a second response to detect a server that sends too many
+    if (!rpc.has(Rpc.Trait.QUIET_LIMIT)) {
+      call.request(MESSAGES);
+    }
     call.sendMessage(request);
     if (!isStream) {
       call.halfClose();
@@ -349,7 +355,7 @@ final class AttemptSender<Q, R> {
 
   /**
    * Cancels the attempt in flight, if there is one, because the caller has given up. A {@linkplain
-   * Rpc.Trait#BATCH_OF_GETS batch of gets} that has been sent keeps running.
+   * Rpc.Trait#BATCH_OF_GETS batch of gets} that has been sent runs until its response begins.
    */
   void cancel(String reason) {
     ClientCall<Q, R> call = current;
@@ -361,7 +367,9 @@ final class AttemptSender<Q, R> {
 
   private void cancel(ClientCall<Q, R> call, CallAttempt attempt, String reason) {
     attempt.abandoned();
-    if (!attempt.isBatchOfGets() || attempt.withdraw()) {
+    if (!attempt.isBatchOfGets()
+        || attempt.withdraw()
+        || attempt.progress() == AttemptStream.Progress.ANSWERED) {
       call.cancel(reason, null);
     }
   }
@@ -416,16 +424,30 @@ final class AttemptSender<Q, R> {
 
   /** Receives the single response of an attempt. */
   private final class ResponseListener extends ClientCall.Listener<R> {
+    private final ClientCall<Q, R> call;
     private final CallAttempt attempt;
     private final AttemptCallback<R> callback;
     private final @Nullable Runnable endOfStream; // half-closes a streaming RPC; otherwise null
     private @Nullable R response;
 
     ResponseListener(
-        CallAttempt attempt, AttemptCallback<R> callback, @Nullable Runnable endOfStream) {
+        ClientCall<Q, R> call,
+        CallAttempt attempt,
+        AttemptCallback<R> callback,
+        @Nullable Runnable endOfStream) {
+      this.call = call;
       this.attempt = attempt;
       this.callback = callback;
       this.endOfStream = endOfStream;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      if (attempt.isBatchOfGets() && result.isCancelled()) {
+        call.cancel("the caller gave up", null);
+      } else if (rpc.has(Rpc.Trait.QUIET_LIMIT)) {
+        attempt.afterSocketRead(() -> call.request(MESSAGES));
+      }
     }
 
     @Override

@@ -169,7 +169,6 @@ public record GrpcCalls(
   /** Returns the gRPC options that are common to all attempts of {@code rpc}. */
   CallOptions options(Rpc<?, ?> rpc) {
     return rpc.maxResponseBytes() < context.channel().settings().maxResponseBytes()
-            && !rpc.has(Rpc.Trait.QUIET_LIMIT)
         ? MessageMemory.limitResponses(OPTIONS, rpc.maxResponseBytes())
         : OPTIONS;
   }

@@ -23,6 +23,9 @@ final class RetryRules {
     if (failure.isMisconfigured()) {
       return false;
     }
+    if (rpc.has(Rpc.Trait.BATCH_OF_GETS) && failure.isHttpError()) {
+      return false; // a proxy may block or limit transactions, so the gets are sent individually
+    }
     if (failure.code() == Code.NOT_ETCD) {
       return rpc.kind() == Rpc.Idempotency.READ; // an unknown server may have applied a write
     }

@@ -98,14 +98,16 @@ public record Rpc<Q, R>(
     OVERLAPPING_ATTEMPTS,
     /**
      * The request is a transaction that stands for several single-key gets. It is hedged like one
-     * such get. Once it has been sent, it keeps running if the caller gives up, because etcd logs
-     * an error with a stack trace for a transaction that is cancelled while it runs.
+     * such get. If the caller gives up after it has been sent, it is cancelled only once the
+     * response begins, because etcd logs an error with a stack trace for a transaction that is
+     * cancelled while it runs.
      */
     BATCH_OF_GETS,
     /**
-     * The client enforces the RPC's size limit itself, by cancelling the attempt once more bytes
-     * have arrived. gRPC's own check would fail the attempt sooner, but then logs a line for each
-     * frame that is still on its way. This is for RPCs whose responses often exceed the limit.
+     * The response often exceeds the RPC's size limit, and gRPC should reject it without logging.
+     * gRPC logs a line for each frame that it reads between rejecting a message and resetting the
+     * stream. So the client requests the message only after the socket read that has brought the
+     * headers, and gRPC then resets the stream before it reads again.
      */
     QUIET_LIMIT,
     /**

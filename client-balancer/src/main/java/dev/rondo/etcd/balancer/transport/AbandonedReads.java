@@ -14,8 +14,8 @@ import java.util.Set;
  * the event loop and etcd nothing. They wait until all abandoned reads have ended, because only an
  * empty queue lets the event loop read again.
  *
- * <p>A batch of gets counts only until it has been written. It is not cancelled, so it may then
- * wait a long time for a quorum, which must not hold back other reads.
+ * <p>A batch of gets counts only until it has been written. It is not cancelled at once, so it may
+ * then wait a long time for a quorum, which must not hold back other reads.
  */
 final class AbandonedReads {
   private static final int LIMIT = 16;

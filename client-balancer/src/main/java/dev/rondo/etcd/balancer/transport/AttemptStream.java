@@ -67,7 +67,6 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile Uploads.@Nullable Upload upload; // null unless the request is large
   private volatile long allowance; // extra time to upload this and earlier requests
   private volatile int openSince = -1; // in ticks; see openFor()
-  private long responseBytes; // confined to the event loop
   private boolean hasTrailers; // confined to the event loop
   private int evictions; // confined to gRPC's synchronization context
   private int copies; // confined to gRPC's synchronization context
@@ -429,8 +428,6 @@ public final class AttemptStream extends ClientStreamTracer {
     message.addPart();
     if (kind() != CallAttempt.Kind.STREAM) {
       connection.inbound().countResponse(bytes);
-      responseBytes += bytes;
-      attempt.responseReached(responseBytes);
     }
     health.signs().dataReceived();
   }

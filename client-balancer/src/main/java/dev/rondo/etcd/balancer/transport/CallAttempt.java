@@ -10,6 +10,7 @@ import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,6 @@ public final class CallAttempt {
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private @Nullable Token token; // set before the attempt starts
-  private long quietLimit = Long.MAX_VALUE; // in bytes; set before the attempt starts
   private boolean isRead; // set before the attempt starts
   private boolean isCopy; // set before the attempt starts
   private long knownTerm; // set before the attempt starts
@@ -130,7 +130,6 @@ public final class CallAttempt {
    */
   public void setUnary(Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isCopy) {
     this.traits = rpc.traits();
-    this.quietLimit = rpc.has(Rpc.Trait.QUIET_LIMIT) ? rpc.maxResponseBytes() : Long.MAX_VALUE;
     this.isRead = rpc.kind() == Rpc.Idempotency.READ;
     this.earlierEvictions = earlierEvictions;
     this.hedge = hedge;
@@ -411,12 +410,14 @@ public final class CallAttempt {
     }
   }
 
-  /** Enforces {@link Rpc.Trait#QUIET_LIMIT}, given how much of the response has arrived. */
-  void responseReached(long bytes) {
-    if (bytes > quietLimit && evictionReason == null) {
-      evict(
-          Status.RESOURCE_EXHAUSTED.withDescription(
-              "the response exceeds maximum size " + quietLimit));
+  /** Runs {@code task} once the event loop has finished its current read of the socket. */
+  public void afterSocketRead(Runnable task) {
+    AttemptStream last = stream;
+    Executor eventLoop = last == null ? null : last.connection().eventLoop();
+    if (eventLoop == null) {
+      task.run();
+    } else {
+      eventLoop.execute(task);
     }
   }
 

@@ -250,7 +250,10 @@ final class Batch {
    * Returns whether a failure may have been caused by one particular call or by combining the
    * calls, so that sending them individually may help.
    */
-  private static boolean isRejection(EtcdException failure) {
+  private boolean isRejection(EtcdException failure) {
+    if (kind.isRead() && (failure.code() == Code.NOT_ETCD || failure.code() == Code.UNAVAILABLE)) {
+      return latestDeadlineCall().nanosLeft() > 0; // a proxy's HTTP error ends the batch early
+    }
     Code.Category category = failure.code().category();
     return category != Code.Category.RETRY_LATER && category != Code.Category.CANCELLED;
   }

@@ -51,4 +51,16 @@ class SlowNetworkReadTest {
 
     assertThat(etcd.kv().scan(KeyRange.all()).stream().count()).isEqualTo(100);
   }
+
+  /** The values need 5 s to arrive. Downloading 16 MiB of each rejected page would add 8 s. */
+  @Test
+  void aCacheOfLargeValuesDoesNotDownloadThePagesThatItRejects() {
+    String large = "x".repeat(1_000_000);
+    put(30, i -> large);
+    cluster.member(0).proxy().limit(6_000_000);
+
+    try (KeyCache cache = etcd.kv().cache(KeyRange.all())) {
+      assertThat(cache.snapshot().map()).hasSize(30);
+    }
+  }
 }

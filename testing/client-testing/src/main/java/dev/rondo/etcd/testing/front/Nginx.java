@@ -54,6 +54,12 @@ public final class Nginx implements Front {
         "location = /none { return 204; } location /etcdserverpb.KV/ { mirror /none; PASS }");
   }
 
+  /** Starts an nginx that answers each transaction with this HTTP status. */
+  public static Nginx startBlockingTransactions(EtcdCluster cluster, int status) {
+    String location = "location = /etcdserverpb.KV/Txn { return %d; }".formatted(status);
+    return launch(cluster, "off", upstream(cluster), location);
+  }
+
   private static Nginx launch(
       EtcdCluster cluster, String nextUpstream, String upstream, String locations) {
     String program = OutsideProgram.NGINX.require();
