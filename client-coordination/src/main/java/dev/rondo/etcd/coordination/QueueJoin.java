@@ -78,7 +78,7 @@ final class QueueJoin {
    */
   void start(boolean onlyIfFree) {
     if (onlyIfFree && !queue.isUncrowded()) {
-      putIfListedAsFree();
+      putIfReadAsFree();
     } else {
       put(onlyIfFree);
     }
@@ -90,23 +90,23 @@ final class QueueJoin {
   }
 
   /**
-   * Lists the queue, and joins it only if it has no contender. A condition on the range makes every
-   * member load all foreign keys and their values while other writes wait, so the put has that
-   * condition only if the range is known not to be crowded. If callers joined without any check,
-   * the keys of failed attempts would make the next attempts fail too.
+   * Reads the queue, and joins it only if the read shows no contender. A condition on the range
+   * makes every member load all foreign keys and their values while other writes wait, so the put
+   * has that condition only if the range is known not to be crowded. If callers joined without any
+   * check, the keys of failed attempts would make the next attempts fail too.
    */
-  private void putIfListedAsFree() {
+  private void putIfReadAsFree() {
     var unused =
         queue
-            .readAll(0)
+            .findContender()
             .whenComplete(
-                (found, thrown) -> {
-                  if (thrown == null && found.keys().isEmpty()) {
-                    put(/* onlyIfFree= */ queue.isUncrowded());
-                  } else if (thrown == null) {
+                (isTaken, thrown) -> {
+                  if (thrown == null && isTaken) {
                     owner.onTaken();
+                  } else if (thrown == null) {
+                    put(/* onlyIfFree= */ queue.isUncrowded());
                   } else if (queue.shouldReadAgain(CompletionExceptions.unwrapped(thrown))) {
-                    putIfListedAsFree();
+                    putIfReadAsFree();
                   } else {
                     owner.onFailure(CompletionExceptions.unwrapped(thrown));
                   }

@@ -117,6 +117,24 @@ final class QueueReader {
             });
   }
 
+  /**
+   * Returns whether a read shows a contender. Only a range that is known to be crowded is read to
+   * its end. Of any other, only the first read is made, because the caller lists it after its put.
+   */
+  CompletableFuture<Boolean> findContender() {
+    if (isCrowded()) {
+      return readAll(0).thenApply(found -> !found.keys().isEmpty());
+    }
+    return calls
+        .get(range, this::limit)
+        .thenCompose(
+            first ->
+                first.more()
+                    ? completedFuture(role.queue(first.kvs()))
+                    : complete(first, first.header().revision(), 0))
+        .thenApply(contenders -> !contenders.isEmpty());
+  }
+
   /** Returns whether the range was crowded when this client last read it. */
   boolean isCrowded() {
     Finding finding = recipes.foreignKeys().of(id);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.coordination;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
@@ -96,6 +97,19 @@ class CrowdedQueueTest extends TwoProcesses {
     assertThat(first.lock("a").tryAcquire()).isEmpty();
 
     assertThat(kv.get(KeyRange.prefix("a/")).header().revision()).isEqualTo(before);
+  }
+
+  @Test
+  void aFirstTryAcquireListsManyForeignKeysOnlyOnce() {
+    for (String name : List.of("a/", "b/")) {
+      kv.putAll(IntStream.range(0, 5_000).boxed().collect(toMap(i -> name + i, i -> "record")));
+    }
+    first.lock("c").acquire(FOREVER); // opens the session
+    Duration oneListing = cluster.time(() -> first.lock("a").acquire(FOREVER));
+
+    Duration attempt = cluster.time(() -> first.lock("b").tryAcquire().orElseThrow());
+
+    assertThat(attempt).isLessThan(oneListing.multipliedBy(3).dividedBy(2));
   }
 
   @Test
