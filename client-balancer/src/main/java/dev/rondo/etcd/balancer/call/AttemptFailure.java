@@ -222,9 +222,9 @@ final class AttemptFailure extends RuntimeException {
     return code == Code.PERMISSION_DENIED && detail.contains("etcdserver: permission denied");
   }
 
-  /** Returns whether a server, such as a proxy, has answered with an HTTP error instead of gRPC. */
-  boolean isHttpError() {
-    return stage == Stage.SERVER && FailureReason.isForeignAnswer(detail);
+  /** Returns whether the request was sent, and has failed with an error that is not etcd's own. */
+  boolean mayBeFromProxy() {
+    return stage == Stage.SERVER && code.text() == null;
   }
 
   boolean isUnknownToken() {

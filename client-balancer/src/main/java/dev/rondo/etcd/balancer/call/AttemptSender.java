@@ -187,13 +187,18 @@ final class AttemptSender<Q, R> {
     call.start(
         new ResponseListener(call, attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
-    if (!rpc.has(Rpc.Trait.QUIET_LIMIT)) {
+    if (!requestsAfterHeaders()) {
       call.request(MESSAGES);
     }
     call.sendMessage(request);
     if (!isStream) {
       call.halfClose();
     }
+  }
+
+  /** An interceptor may hold back the headers until it has the message, which would never come. */
+  private boolean requestsAfterHeaders() {
+    return rpc.has(Rpc.Trait.QUIET_LIMIT) && !calls.mayHaveInterceptors();
   }
 
   private RequiredMember requiredMember() {
@@ -397,6 +402,10 @@ final class AttemptSender<Q, R> {
     return deadline.timeRemaining(TimeUnit.NANOSECONDS);
   }
 
+  int attempts() {
+    return attempts;
+  }
+
   FailedAttempts failures() {
     return failures;
   }
@@ -445,7 +454,7 @@ final class AttemptSender<Q, R> {
     public void onHeaders(Metadata headers) {
       if (attempt.isBatchOfGets() && result.isCancelled()) {
         call.cancel("the caller gave up", null);
-      } else if (rpc.has(Rpc.Trait.QUIET_LIMIT)) {
+      } else if (requestsAfterHeaders()) {
         attempt.afterSocketRead(() -> call.request(MESSAGES));
       }
     }

@@ -19,12 +19,13 @@ final class RetryRules {
 
   private RetryRules() {}
 
-  static boolean mayRetry(AttemptFailure failure, Rpc<?, ?> rpc, CallSettings settings) {
+  static boolean mayRetry(
+      AttemptFailure failure, int attempts, Rpc<?, ?> rpc, CallSettings settings) {
     if (failure.isMisconfigured()) {
       return false;
     }
-    if (rpc.has(Rpc.Trait.BATCH_OF_GETS) && failure.isHttpError()) {
-      return false; // a proxy may block or limit transactions, so the gets are sent individually
+    if (rpc.has(Rpc.Trait.BATCH_OF_GETS) && attempts > 1 && failure.mayBeFromProxy()) {
+      return false; // a proxy may block transactions, so the gets are sent individually
     }
     if (failure.code() == Code.NOT_ETCD) {
       return rpc.kind() == Rpc.Idempotency.READ; // an unknown server may have applied a write

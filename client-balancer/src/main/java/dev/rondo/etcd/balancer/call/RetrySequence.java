@@ -48,7 +48,7 @@ final class RetrySequence<R> {
     return sender.mayContinue()
         && (calls.pinned() == null || wasUnprocessedByMember(failure))
         && (calls.settings().isWaitForReady() || !calls.context().reachability().isOutage())
-        && RetryRules.mayRetry(failure, rpc, calls.settings());
+        && RetryRules.mayRetry(failure, sender.attempts(), rpc, calls.settings());
   }
 
   /**

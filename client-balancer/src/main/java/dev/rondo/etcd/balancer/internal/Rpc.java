@@ -97,10 +97,10 @@ public record Rpc<Q, R>(
      */
     OVERLAPPING_ATTEMPTS,
     /**
-     * The request is a transaction that stands for several single-key gets. It is hedged like one
-     * such get. If the caller gives up after it has been sent, it is cancelled only once the
-     * response begins, because etcd logs an error with a stack trace for a transaction that is
-     * cancelled while it runs.
+     * The request is a transaction that stands for the gets of several callers. It is hedged like
+     * one get, but retried only once after an error that is not etcd's own. If the caller gives up
+     * after it has been sent, it is cancelled only once the response begins, because etcd logs an
+     * error with a stack trace for a transaction that is cancelled while it runs.
      */
     BATCH_OF_GETS,
     /**

@@ -165,7 +165,7 @@ public final class Rpcs {
         read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
             .with(CONFIRMED_REVISION, RETURNS_DATA);
 
-    /** A transaction that consists only of linearizable single-key gets. */
+    /** A transaction that combines the linearizable single-key gets of concurrent callers. */
     public static final Rpc<TxnRequest, TxnResponse> BATCHED_GETS =
         READ_TXN.with(Rpc.Trait.BATCH_OF_GETS);
 

@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.write.WriteSender;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class Batch {
   private final BatchKind kind;
   private final BatchLimits limits;
-  private final int maxResponseBytes; // applies only to gets
+  private final Rpc<TxnRequest, TxnResponse> readRpc;
   private final Runnable onEnd;
   private volatile List<BatchedCall<?>> calls;
   private volatile @Nullable SpaceCheck spaceCheck; // only for a batch of several deletes
@@ -51,17 +52,17 @@ final class Batch {
    * @param onEnd runs once, when the calls have completed or have been sent individually
    */
   Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onEnd) {
-    this(kind, limits, calls, Integer.MAX_VALUE, onEnd);
+    this(kind, limits, calls, Rpcs.Kv.READ_TXN, onEnd);
   }
 
-  /** Creates a batch whose gets are sent individually if its response exceeds the given size. */
+  /** Creates a batch that uses {@code readRpc} if its calls are gets. */
   Batch(
       BatchKind kind,
       BatchLimits limits,
       List<BatchedCall<?>> calls,
-      int maxResponseBytes,
+      Rpc<TxnRequest, TxnResponse> readRpc,
       Runnable onEnd) {
-    this.maxResponseBytes = maxResponseBytes;
+    this.readRpc = readRpc;
     this.kind = kind;
     this.limits = limits;
     this.calls = calls;
@@ -141,10 +142,7 @@ final class Batch {
       conditions.addAll(call.request().conditions());
     }
     if (kind.isRead()) {
-      Calls shared = sharedCalls();
-      int limit = Math.min(maxResponseBytes, shared.affordableResponseBytes());
-      var gets = Rpcs.Kv.BATCHED_GETS.quietlyLimitedTo(limit);
-      return shared.call(gets, txn.build(), Function.identity());
+      return sharedCalls().call(readRpc, txn.build(), Function.identity());
     }
     return new WriteSender(sharedCalls(), calls.get(0).guards().and(conditions))
         .send(calls.get(0).operation(), txn.build(), Function.identity());
@@ -251,8 +249,8 @@ final class Batch {
    * calls, so that sending them individually may help.
    */
   private boolean isRejection(EtcdException failure) {
-    if (kind.isRead() && (failure.code() == Code.NOT_ETCD || failure.code() == Code.UNAVAILABLE)) {
-      return latestDeadlineCall().nanosLeft() > 0; // a proxy's HTTP error ends the batch early
+    if (kind.isRead() && readRpc.has(Rpc.Trait.BATCH_OF_GETS) && failure.code().isTransient()) {
+      return latestDeadlineCall().nanosLeft() > 0; // such a batch may stop retrying early
     }
     Code.Category category = failure.code().category();
     return category != Code.Category.RETRY_LATER && category != Code.Category.CANCELLED;

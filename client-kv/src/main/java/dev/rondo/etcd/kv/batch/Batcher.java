@@ -1,8 +1,12 @@
 package dev.rondo.etcd.kv.batch;
 
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.kv.batch.BatchQueue.OutgoingBatch;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +27,9 @@ final class Batcher {
    * their gets. It is twice the size that {@link BatchLimits} aims at.
    */
   private static final int MAX_RESPONSE_BYTES = 2 << 20;
+
+  private static final Rpc<TxnRequest, TxnResponse> GETS =
+      Rpcs.Kv.BATCHED_GETS.quietlyLimitedTo(MAX_RESPONSE_BYTES);
 
   private final Scheduler scheduler;
   private final BatchLimits limits;
@@ -84,7 +91,7 @@ final class Batcher {
           }
           ended(kind, request);
         };
-    new Batch(kind, limits, request.calls, MAX_RESPONSE_BYTES, onEnd).start();
+    new Batch(kind, limits, request.calls, GETS, onEnd).start();
   }
 
   /**

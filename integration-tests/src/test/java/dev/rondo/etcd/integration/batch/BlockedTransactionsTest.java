@@ -17,17 +17,25 @@ class BlockedTransactionsTest {
   @AutoClose private final EtcdCluster cluster = EtcdBackend.ofVersion("3.6.8").cluster().start();
 
   @ParameterizedTest
-  @ValueSource(ints = {403, 404, 405, 429, 503})
-  void theGetsOfABlockedBatchAreSentIndividually(int status) {
+  @ValueSource(
+      strings = {
+        "return 403;",
+        "return 404;",
+        "return 429;",
+        "return 503;",
+        "return 444;", // resets the stream
+        "add_header content-type application/grpc; add_header grpc-status 14; return 204;"
+      })
+  void theGetsOfABlockedBatchAreSentIndividually(String answer) {
     try (Etcd direct = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       direct.kv().put("key", "value");
     }
     Gathering gathering = new Gathering();
-    try (Nginx nginx = Nginx.startBlockingTransactions(cluster, status);
+    try (Nginx nginx = Nginx.startBlockingTransactions(cluster, answer);
         Etcd etcd = gathering.connect(Etcd.builder().endpoints(nginx.endpoint()))) {
       var gets = gathering.burst(8, i -> etcd.kv().async().get("key"));
 
-      assertThat(gathering.batches()).hasSize(1);
+      assertThat(gathering.batches()).hasSizeBetween(1, 2);
       assertThat(gets).allMatch(get -> get.join().orElseThrow().value().utf8().equals("value"));
     }
   }

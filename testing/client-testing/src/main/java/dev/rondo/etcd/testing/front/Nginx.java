@@ -54,9 +54,12 @@ public final class Nginx implements Front {
         "location = /none { return 204; } location /etcdserverpb.KV/ { mirror /none; PASS }");
   }
 
-  /** Starts an nginx that answers each transaction with this HTTP status. */
-  public static Nginx startBlockingTransactions(EtcdCluster cluster, int status) {
-    String location = "location = /etcdserverpb.KV/Txn { return %d; }".formatted(status);
+  /**
+   * Starts an nginx that answers each transaction with these directives, such as {@code return
+   * 404;}.
+   */
+  public static Nginx startBlockingTransactions(EtcdCluster cluster, String directives) {
+    String location = "location = /etcdserverpb.KV/Txn { %s }".formatted(directives);
     return launch(cluster, "off", upstream(cluster), location);
   }
 
