@@ -21,6 +21,7 @@ module dev.rondo.etcd.balancer {
   requires io.netty.resolver.dns;
   requires io.netty.transport;
   requires static io.netty.transport.classes.epoll;
+  requires java.logging;
   requires org.slf4j;
 
   exports dev.rondo.etcd.balancer;

@@ -53,9 +53,6 @@ final class AttemptSender<Q, R> {
    */
   private static final Duration LOGIN_FALLBACK_TIMEOUT = Duration.ofSeconds(30);
 
-  /** One message more than expected, so that gRPC detects a server that sends too many. */
-  private static final int MESSAGES = 2;
-
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
   private final Q request;
@@ -187,18 +184,11 @@ final class AttemptSender<Q, R> {
     call.start(
         new ResponseListener(call, attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
-    if (!requestsAfterHeaders()) {
-      call.request(MESSAGES);
-    }
+    call.request(2); // ask for a second response to detect a server that sends too many
     call.sendMessage(request);
     if (!isStream) {
       call.halfClose();
     }
-  }
-
-  /** An interceptor may hold back the headers until it has the message, which would never come. */
-  private boolean requestsAfterHeaders() {
-    return rpc.has(Rpc.Trait.QUIET_LIMIT) && !calls.mayHaveInterceptors();
   }
 
   private RequiredMember requiredMember() {
@@ -454,8 +444,6 @@ final class AttemptSender<Q, R> {
     public void onHeaders(Metadata headers) {
       if (attempt.isBatchOfGets() && result.isCancelled()) {
         call.cancel("the caller gave up", null);
-      } else if (requestsAfterHeaders()) {
-        attempt.afterSocketRead(() -> call.request(MESSAGES));
       }
     }
 

@@ -68,6 +68,7 @@ final class ChannelBuilders {
     NettyChannelBuilder builder = nettyBuilder();
     configure(builder);
     MessageMemory.configure(builder);
+    ClosedStreamLog.turnOff();
     EventLoopGroup ownLoops = null;
     if (sharedLoops == null) {
       ownLoops = EventLoops.one("rondo-socket-file", loader);

@@ -104,13 +104,6 @@ public record Rpc<Q, R>(
      */
     BATCH_OF_GETS,
     /**
-     * The response often exceeds the RPC's size limit, and gRPC should reject it without logging.
-     * gRPC logs a line for each frame that it reads between rejecting a message and resetting the
-     * stream. So the client requests the message only after the socket read that has brought the
-     * headers, and gRPC then resets the stream before it reads again.
-     */
-    QUIET_LIMIT,
-    /**
      * The request must not pass through an L7 proxy, which might repeat it. If the picker chooses a
      * connection through such a proxy, the call fails unsent, with {@code CANCELLED}.
      */
@@ -141,11 +134,6 @@ public record Rpc<Q, R>(
    */
   public Rpc<Q, R> limitedTo(int bytes) {
     return new Rpc<>(operation, method, header, kind, traits, inWireClass, bytes);
-  }
-
-  /** Like {@link #limitedTo}, with the trait {@link Trait#QUIET_LIMIT}. */
-  public Rpc<Q, R> quietlyLimitedTo(int bytes) {
-    return limitedTo(bytes).with(Trait.QUIET_LIMIT);
   }
 
   /** Returns a copy of this RPC with the trait {@link Trait#DIRECT_ONLY}. */

@@ -10,7 +10,6 @@ import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -407,17 +406,6 @@ public final class CallAttempt {
     if (call != null) {
       evictionReason(why);
       call.cancel(FailureReason.of(why), null);
-    }
-  }
-
-  /** Runs {@code task} once the event loop has finished its current read of the socket. */
-  public void afterSocketRead(Runnable task) {
-    AttemptStream last = stream;
-    Executor eventLoop = last == null ? null : last.connection().eventLoop();
-    if (eventLoop == null) {
-      task.run();
-    } else {
-      eventLoop.execute(task);
     }
   }
 

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -499,10 +498,6 @@ public final class EndpointConnection {
     }
     forgetAbandoned(stream);
     closeSocketIfIdle();
-  }
-
-  @Nullable Executor eventLoop() {
-    return netty.eventLoop();
   }
 
   /** Records that the caller of a read on this connection has given up. */

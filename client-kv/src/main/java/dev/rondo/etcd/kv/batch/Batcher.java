@@ -29,7 +29,7 @@ final class Batcher {
   private static final int MAX_RESPONSE_BYTES = 2 << 20;
 
   private static final Rpc<TxnRequest, TxnResponse> GETS =
-      Rpcs.Kv.BATCHED_GETS.quietlyLimitedTo(MAX_RESPONSE_BYTES);
+      Rpcs.Kv.BATCHED_GETS.limitedTo(MAX_RESPONSE_BYTES);
 
   private final Scheduler scheduler;
   private final BatchLimits limits;

@@ -175,7 +175,7 @@ public final class RangeReader {
             .setRevision(revision.value())
             .build();
     long start = calls.scheduler().nanoTime();
-    var limited = size.keys() > 1 ? rpc.quietlyLimitedTo(maxBytes) : rpc;
+    var limited = size.keys() > 1 ? rpc.limitedTo(maxBytes) : rpc;
     CompletableFuture<Response> sent =
         calls.call(limited, request, response -> convert(response, size, start));
     return Operations.chain(

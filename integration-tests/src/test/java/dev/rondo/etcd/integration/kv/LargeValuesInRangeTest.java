@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.logging.Handler;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -85,6 +86,7 @@ class LargeValuesInRangeTest {
   void eachWayOfReadingNeedsLittleMemoryInEtcd(EtcdBackend backend, Store store) {
     Handler grpcLog = new StreamHandler(System.err, new SimpleFormatter());
     Logger grpc = Logger.getLogger("io.grpc");
+    grpc.setLevel(Level.INFO); // as in an application; the tests' default is WARNING
     grpc.addHandler(grpcLog);
     try (EtcdCluster cluster = backend.cluster().flag("--snapshot-count=100").start()) {
       // A restarted member is no baseline, because a read reuses the memory left from its start.
@@ -116,6 +118,7 @@ class LargeValuesInRangeTest {
           etcd -> etcd.coordination().lock("/registry").tryAcquire().orElseThrow().close());
     } finally {
       grpc.removeHandler(grpcLog);
+      grpc.setLevel(null);
     }
   }
 
