@@ -107,7 +107,7 @@ class CrowdedQueueTest extends TwoProcesses {
     first.lock("c").acquire(FOREVER); // opens the session
     Duration oneListing = cluster.time(() -> first.lock("a").acquire(FOREVER));
 
-    Duration attempt = cluster.time(() -> first.lock("b").tryAcquire().orElseThrow());
+    Duration attempt = cluster.time(() -> assertThat(first.lock("b").tryAcquire()).isPresent());
 
     assertThat(attempt).isLessThan(oneListing.multipliedBy(3).dividedBy(2));
   }
