@@ -118,8 +118,8 @@ final class QueueReader {
   }
 
   /**
-   * Returns whether a read shows a contender. Only a range that is known to be crowded is read to
-   * its end. Of any other, only the first read is made, because the caller lists it after its put.
+   * Returns whether a read shows a contender. Unless the range is known to be crowded, this makes
+   * only the first read and can miss a contender. The caller finds that one after putting its key.
    */
   CompletableFuture<Boolean> findContender() {
     if (isCrowded()) {

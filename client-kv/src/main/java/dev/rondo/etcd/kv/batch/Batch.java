@@ -250,7 +250,7 @@ final class Batch {
    */
   private boolean isRejection(EtcdException failure) {
     if (kind.isRead() && readRpc.has(Rpc.Trait.BATCH_OF_GETS) && failure.code().isTransient()) {
-      return latestDeadlineCall().nanosLeft() > 0; // such a batch may stop retrying early
+      return latestDeadlineCall().nanosLeft() > 0; // RetryRules has left time for separate gets
     }
     Code.Category category = failure.code().category();
     return category != Code.Category.RETRY_LATER && category != Code.Category.CANCELLED;
