@@ -20,7 +20,11 @@ final class ClosedStreamLog {
    */
   static void turnOff() {
     if (GRPC.getLevel() == null) {
-      GRPC.setLevel(Level.WARNING);
+      try {
+        GRPC.setLevel(Level.WARNING);
+      } catch (SecurityException denied) {
+        // The lines are harmless, so the client must still start.
+      }
     }
   }
 }
