@@ -117,22 +117,16 @@ final class QueueReader {
             });
   }
 
-  /**
-   * Returns whether a read shows a contender. Unless the range is known to be crowded, this makes
-   * only the first read and can miss a contender. The caller finds that one after putting its key.
-   */
+  /** Returns whether the queue has a contender. Stops early if the first read shows one. */
   CompletableFuture<Boolean> findContender() {
-    if (isCrowded()) {
-      return readAll(0).thenApply(found -> !found.keys().isEmpty());
-    }
     return calls
         .get(range, this::limit)
         .thenCompose(
             first ->
-                first.more()
-                    ? completedFuture(role.queue(first.kvs()))
-                    : complete(first, first.header().revision(), 0))
-        .thenApply(contenders -> !contenders.isEmpty());
+                first.more() && !role.queue(first.kvs()).isEmpty()
+                    ? completedFuture(true)
+                    : complete(first, first.header().revision(), 0)
+                        .thenApply(contenders -> !contenders.isEmpty()));
   }
 
   /** Returns whether the range was crowded when this client last read it. */

@@ -100,16 +100,14 @@ class CrowdedQueueTest extends TwoProcesses {
   }
 
   @Test
-  void aFirstTryAcquireListsManyForeignKeysOnlyOnce() {
-    for (String name : List.of("a/", "b/")) {
-      kv.putAll(IntStream.range(0, 5_000).boxed().collect(toMap(i -> name + i, i -> "record")));
-    }
-    first.lock("c").acquire(FOREVER); // opens the session
-    Duration oneListing = cluster.time(() -> first.lock("a").acquire(FOREVER));
+  void aFirstTryAcquireWritesNothingIfTheHolderComesAfterManyForeignKeys() {
+    kv.putAll(IntStream.range(0, 500).boxed().collect(toMap(i -> "a/!" + i, i -> "record")));
+    second.lock("a").acquire(FOREVER);
+    var before = kv.get(KeyRange.prefix("a/")).header().revision();
 
-    Duration attempt = cluster.time(() -> assertThat(first.lock("b").tryAcquire()).isPresent());
+    assertThat(first.lock("a").tryAcquire()).isEmpty();
 
-    assertThat(attempt).isLessThan(oneListing.multipliedBy(3).dividedBy(2));
+    assertThat(kv.get(KeyRange.prefix("a/")).header().revision()).isEqualTo(before);
   }
 
   @Test
