@@ -204,7 +204,6 @@
           <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
           <exclusion><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId></exclusion>
           <exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion>
-          <exclusion><groupId>io.netty</groupId><artifactId>netty-handler-proxy</artifactId></exclusion>
           <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
         </exclusions>
       </dependency>
