@@ -611,18 +611,6 @@ public final class ConnectionBuilder<T> {
     return this;
   }
 
-  /**
-   * Configures the liveness check.
-   *
-   * @deprecated Use {@link #liveness}, which has the same effect. The name {@code keepAlive}
-   *     suggests gRPC keepalive pings or lease renewal, but this method configures neither.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // we do not depend on the @InlineMe annotation
-  public ConnectionBuilder<T> keepAlive(Duration threshold, Duration probe) {
-    return liveness(threshold, probe);
-  }
-
   private static void requireAtLeast(String name, int least, int value) {
     if (value < least) {
       throw new IllegalArgumentException(

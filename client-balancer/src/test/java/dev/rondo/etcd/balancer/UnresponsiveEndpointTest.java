@@ -522,11 +522,4 @@ class UnresponsiveEndpointTest {
     assertThatThrownBy(() -> Connection.builder().liveness(Duration.ofSeconds(1), Duration.ZERO))
         .hasMessage("probe must be between 100 ms and 1 h, but was 0 s");
   }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void theDeprecatedKeepAliveValidatesItsArgumentsLikeLiveness() {
-    assertThatThrownBy(() -> Connection.builder().keepAlive(Duration.ofSeconds(1), Duration.ZERO))
-        .hasMessage("probe must be between 100 ms and 1 h, but was 0 s");
-  }
 }

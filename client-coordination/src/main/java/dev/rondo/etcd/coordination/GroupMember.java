@@ -79,15 +79,4 @@ public final class GroupMember implements AutoCloseable {
   public String toString() {
     return "GroupMember[key=" + KeyRange.key(key) + ", isRegistered=" + isRegistered() + "]";
   }
-
-  /**
-   * Adds a listener that cannot be removed.
-   *
-   * @deprecated use {@link #onKeyStateChange}, which does the same and returns a subscription
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
-  public void onKeyChange(Consumer<BoundKey> listener) {
-    onKeyStateChange(listener);
-  }
 }

@@ -279,15 +279,4 @@ public class HeldLock implements AutoCloseable {
     return "%s[name=%s, token=%s, isHeld=%s]"
         .formatted(getClass().getSimpleName(), key.role().name(), token(), isHeld());
   }
-
-  /**
-   * Adds a listener that cannot be removed.
-   *
-   * @deprecated use {@link #onLoss}, which does the same and returns a subscription
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
-  public void onLost(Runnable listener) {
-    onLoss(listener);
-  }
 }

@@ -44,11 +44,7 @@ public interface KeptLease extends LeaseHandle {
    * @return a subscription that removes the listener when you close it
    * @throws IllegalArgumentException if {@code before} is out of range
    */
-  default Subscription onNearExpiry(Duration before, Runnable listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement onNearExpiry; override the method in that class");
-  }
+  Subscription onNearExpiry(Duration before, Runnable listener);
 
   /**
    * Calls {@code listener} when etcd reports that the lease no longer exists, which is the state
@@ -60,10 +56,7 @@ public interface KeptLease extends LeaseHandle {
    *
    * @return a subscription that removes the listener when you close it
    */
-  default Subscription onLoss(Consumer<LeaseLoss> listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onLoss; override the method in that class");
-  }
+  Subscription onLoss(Consumer<LeaseLoss> listener);
 
   /**
    * Returns a future that completes when etcd reports that the lease is lost. If this handle is
@@ -84,21 +77,4 @@ public interface KeptLease extends LeaseHandle {
    * @throws IllegalStateException if this handle is closed or the lease is lost
    */
   KeptLease share();
-
-  /**
-   * Adds a near-expiry listener that cannot be removed.
-   *
-   * @deprecated use {@link #onNearExpiry}, which also returns a subscription for removing the
-   *     listener
-   */
-  @Deprecated
-  void onExpiring(Duration before, Runnable listener);
-
-  /**
-   * Adds a loss listener that cannot be removed.
-   *
-   * @deprecated use {@link #onLoss}, which also returns a subscription for removing the listener
-   */
-  @Deprecated
-  void onLost(Consumer<LeaseLoss> listener);
 }

@@ -123,12 +123,6 @@ final class KeptLeaseHandle implements KeptLease {
     return lease.notifier().onStateChange(listener);
   }
 
-  @SuppressWarnings("deprecation")
-  @Override
-  public void onChange(Consumer<LeaseStatus> listener) {
-    onStateChange(listener);
-  }
-
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
     requireNonNull(listener, "listener");
@@ -153,22 +147,10 @@ final class KeptLeaseHandle implements KeptLease {
     return subscription;
   }
 
-  @SuppressWarnings("deprecation")
-  @Override
-  public void onExpiring(Duration before, Runnable listener) {
-    onNearExpiry(before, listener);
-  }
-
   @Override
   public Subscription onLoss(Consumer<LeaseLoss> listener) {
     requireNonNull(listener, "listener");
     return lease.notifier().onLoss(listener);
-  }
-
-  @SuppressWarnings("deprecation")
-  @Override
-  public void onLost(Consumer<LeaseLoss> listener) {
-    onLoss(listener);
   }
 
   @Override

@@ -55,11 +55,7 @@ public interface LeaseHandle extends AutoCloseable {
    * is not called with the current state. To avoid missing a change, register the listener first,
    * and then read {@link #status}.
    */
-  default Subscription onStateChange(Consumer<LeaseStatus> listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement onStateChange; override the method in that class");
-  }
+  Subscription onStateChange(Consumer<LeaseStatus> listener);
 
   /**
    * Calls {@code listener} for each renewal that etcd confirms. Shortly after you register it, the
@@ -67,10 +63,7 @@ public interface LeaseHandle extends AutoCloseable {
    * has been closed. If a renewal changes the lease's state, the state listeners are called before
    * this listener.
    */
-  default Subscription onRenewal(Consumer<LeaseGrant> listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement onRenewal; override the method in that class");
-  }
+  Subscription onRenewal(Consumer<LeaseGrant> listener);
 
   /**
    * Closes this handle and stops renewing the lease, without revoking it. The lease expires after
@@ -114,13 +107,4 @@ public interface LeaseHandle extends AutoCloseable {
    * normally when the revocation has ended, even if the revocation has failed.
    */
   CompletableFuture<Void> closeAsync();
-
-  /**
-   * Adds a state listener that cannot be removed.
-   *
-   * @deprecated use {@link #onStateChange}, which also returns a subscription for removing the
-   *     listener
-   */
-  @Deprecated
-  void onChange(Consumer<LeaseStatus> listener);
 }

@@ -211,12 +211,6 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     return stateListeners.add(listener);
   }
 
-  @SuppressWarnings("deprecation")
-  @Override
-  public void onChange(Consumer<LeaseStatus> listener) {
-    onStateChange(listener);
-  }
-
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
     requireNonNull(listener, "listener");
@@ -234,12 +228,6 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
   public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
     requireNonNull(listener, "listener");
     return bindings.onChange(listener);
-  }
-
-  @SuppressWarnings("deprecation")
-  @Override
-  public void onKeyChange(Consumer<BoundKey> listener) {
-    onKeyStateChange(listener);
   }
 
   @Override

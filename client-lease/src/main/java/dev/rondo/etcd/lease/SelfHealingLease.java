@@ -41,11 +41,7 @@ public interface SelfHealingLease extends LeaseHandle {
    * Calls {@code listener} after each future change of a bound key's {@linkplain BoundKey.State
    * state}.
    */
-  default Subscription onKeyStateChange(Consumer<BoundKey> listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement onKeyStateChange; override the method in that class");
-  }
+  Subscription onKeyStateChange(Consumer<BoundKey> listener);
 
   /**
    * Returns an immutable snapshot of the bound keys and their states, in the order in which the
@@ -108,13 +104,4 @@ public interface SelfHealingLease extends LeaseHandle {
    * connection's executor.
    */
   CompletableFuture<Void> unbindAsync(Bytes key);
-
-  /**
-   * Adds a key state listener that cannot be removed.
-   *
-   * @deprecated use {@link #onKeyStateChange}, which also returns a subscription for removing the
-   *     listener
-   */
-  @Deprecated
-  void onKeyChange(Consumer<BoundKey> listener);
 }

@@ -427,21 +427,6 @@ class RenewedLeaseTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
-  void callsTheListenersOfDeprecatedMethods() {
-    var lease = given.keep(LEASE);
-    var heard = new ArrayList<Object>();
-    lease.onChange(status -> heard.add(status.state()));
-    lease.onExpiring(ofSeconds(2), () -> heard.add("stop"));
-    lease.onLost(loss -> heard.add(loss.reason()));
-
-    server.gone.add(LEASE);
-    given.advance(DUE);
-
-    assertThat(heard).containsExactlyInAnyOrder(LeaseState.LOST, "stop", LeaseLoss.Reason.REVOKED);
-  }
-
-  @Test
   void aRegrantedLeaseIsRenewedDespiteAnUnansweredEarlierRenewal() {
     KeptLeaseHandle first = given.keep(LEASE);
     given.keep(RenewerFixture.OTHER, TTL.multipliedBy(100)); // keeps the stream open

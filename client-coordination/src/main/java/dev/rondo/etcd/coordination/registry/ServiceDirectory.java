@@ -49,9 +49,7 @@ public interface ServiceDirectory<T> extends AutoCloseable {
    * Calls {@code listener} with the names of the {@link #services} as soon as the directory is
    * loaded, and again whenever a service gains its first instance or loses its last instance.
    */
-  default Subscription onServicesChange(Consumer<List<String>> listener) {
-    throw new UnsupportedOperationException("onServicesChange");
-  }
+  Subscription onServicesChange(Consumer<List<String>> listener);
 
   /**
    * Returns whether the directory is loaded and up to date, and the latest failure if there is one.

@@ -27,11 +27,6 @@ public record CacheStatus(
     long bytes,
     Duration staleness) {
 
-  /** Creates a status with a staleness of zero. */
-  public CacheStatus(KeyRange range, CacheState state, Revision revision, long keys, long bytes) {
-    this(range, state, revision, keys, bytes, Duration.ZERO);
-  }
-
   /** Returns all components except the range, so that logging the text does not reveal any keys. */
   @Override
   public String toString() {

@@ -133,21 +133,14 @@ public interface KeyCache extends AutoCloseable {
    * reloading. For a typed cache, it also grows while the cache returns a key's last good value in
    * place of a value that it cannot decode.
    */
-  default Duration staleness() {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement staleness; override the method in that class");
-  }
+  Duration staleness();
 
   /**
    * Calls {@code listener} after each future state change, on the {@linkplain
    * dev.rondo.etcd.kv.KvClient#executor client's executor}. The current state is not reported. To
    * avoid missing a state, register the listener first, and then read {@link #state}.
    */
-  default Subscription onStateChange(Consumer<CacheState> listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement onStateChange; override the method in that class");
-  }
+  Subscription onStateChange(Consumer<CacheState> listener);
 
   /**
    * Returns how long the cache has been disconnected or reloading its range, or empty if it is
@@ -160,11 +153,7 @@ public interface KeyCache extends AutoCloseable {
    * last failed to read or watch its range. The result is empty once a retry has succeeded, and
    * always empty for a cache without that option.
    */
-  default Optional<EtcdException> lastFailure() {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement lastFailure; override the method in that class");
-  }
+  Optional<EtcdException> lastFailure();
 
   /**
    * Returns why the cache has ended, or empty if it has not. Closing the cache does not count as an
@@ -176,11 +165,7 @@ public interface KeyCache extends AutoCloseable {
    * Returns the exception that reads throw after the cache has {@linkplain #end ended}, or empty if
    * it has not ended.
    */
-  default Optional<CacheEndedException> endException() {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement endException; override the method in that class");
-  }
+  Optional<CacheEndedException> endException();
 
   /**
    * Closes the cache and releases its contents. Never blocks, and may be called from a listener.

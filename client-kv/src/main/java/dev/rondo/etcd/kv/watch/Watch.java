@@ -46,10 +46,7 @@ public interface Watch extends AutoCloseable {
    * {@code KvClient.watch} waits for all of that, but {@code watchIterator} returns earlier, so
    * {@code iterator.watch().header()} is {@code NONE} while you iterate over those pages.
    */
-  default ResponseHeader header() {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement header; override the method in that class");
-  }
+  ResponseHeader header();
 
   /** Returns the current state of the watch. */
   WatchState state();
@@ -65,10 +62,7 @@ public interface Watch extends AutoCloseable {
    * up to date, while the watch is catching up on past revisions, and while changes are queued in
    * the network or waiting for the application.
    */
-  default Duration staleness() {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " does not implement staleness; override the method in that class");
-  }
+  Duration staleness();
 
   /**
    * Registers a listener that is called after each later change of the watch's state, on the
@@ -77,11 +71,7 @@ public interface Watch extends AutoCloseable {
    *
    * @return a subscription; close it to remove the listener
    */
-  default Subscription onStateChange(Consumer<WatchState> listener) {
-    throw new UnsupportedOperationException(
-        getClass().getName()
-            + " does not implement onStateChange; override the method in that class");
-  }
+  Subscription onStateChange(Consumer<WatchState> listener);
 
   /**
    * Returns the revision up to which the application has consumed all changes, or {@link

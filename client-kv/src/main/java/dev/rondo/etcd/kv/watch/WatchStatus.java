@@ -34,26 +34,6 @@ public record WatchStatus(
     Duration inactiveFor,
     Duration staleness) {
 
-  /** Creates a status whose {@code staleness} is equal to its {@link #lag}. */
-  public WatchStatus(
-      KeyRange range,
-      WatchState state,
-      Revision revision,
-      int bufferedEvents,
-      long bufferedBytes,
-      Duration bufferedFor,
-      Duration inactiveFor) {
-    this(
-        range,
-        state,
-        revision,
-        bufferedEvents,
-        bufferedBytes,
-        bufferedFor,
-        inactiveFor,
-        Durations.max(bufferedFor, inactiveFor));
-  }
-
   /**
    * Returns the longer of {@link #bufferedFor} and {@link #inactiveFor}, which is the delay that
    * the client can observe directly. It does not include the time that a change spends on the

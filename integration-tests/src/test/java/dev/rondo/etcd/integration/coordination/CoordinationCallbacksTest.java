@@ -110,11 +110,10 @@ class CoordinationCallbacksTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void aLostLockCallsTheListenersThatWereNotRemoved() throws InterruptedException {
     var heard = new ArrayList<String>();
     HeldLock held = etcd.coordination().with(settings).lock("b").acquire(LONG);
-    held.onLost(() -> heard.add("kept"));
+    held.onLoss(() -> heard.add("kept"));
     held.onLoss(() -> heard.add("removed")).close();
 
     etcd.kv().delete(KeyRange.prefix("b/"));
@@ -125,7 +124,6 @@ class CoordinationCallbacksTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void aBoundKeyCallsTheListenersThatWereNotRemoved() throws InterruptedException {
     var heard = new LinkedBlockingQueue<String>();
     var ofLease = new LinkedBlockingQueue<BoundKey>();
@@ -133,8 +131,8 @@ class CoordinationCallbacksTest {
         GroupMember member = group.join("a", "idle");
         var lease = etcd.leases().selfHealing(LONG)) {
       member.onKeyStateChange(key -> heard.add("removed")).close();
-      member.onKeyChange(key -> heard.add("kept"));
-      lease.onKeyChange(ofLease::add);
+      member.onKeyStateChange(key -> heard.add("kept"));
+      lease.onKeyStateChange(ofLease::add);
 
       member.update("busy");
       lease.bind("bound", "value");
