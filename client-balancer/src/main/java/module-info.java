@@ -32,10 +32,8 @@ module dev.rondo.etcd.balancer {
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease,
       dev.rondo.etcd.cluster,
+      dev.rondo.etcd.coordination,
       dev.rondo.etcd.jetcd;
-  exports dev.rondo.etcd.balancer.internal.alarm to
-      dev.rondo.etcd.kv,
-      dev.rondo.etcd.cluster;
   exports dev.rondo.etcd.balancer.internal.observed to
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease,

@@ -17,7 +17,8 @@ module dev.rondo.etcd.kv {
   exports dev.rondo.etcd.kv.batch to
       dev.rondo.etcd.jetcd;
   exports dev.rondo.etcd.kv.watch.stream to
-      dev.rondo.etcd.coordination;
+      dev.rondo.etcd.coordination,
+      dev.rondo.etcd.lease;
   exports dev.rondo.etcd.kv.write to
       dev.rondo.etcd.jetcd;
 }

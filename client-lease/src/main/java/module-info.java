@@ -5,6 +5,7 @@
 module dev.rondo.etcd.lease {
   requires transitive dev.rondo.etcd.balancer;
   requires static transitive org.jspecify;
+  requires dev.rondo.etcd.kv;
   requires org.slf4j;
 
   exports dev.rondo.etcd.lease;

@@ -145,7 +145,8 @@ class ListingsTest {
 
     var loading = kv.async().cache(RANGE);
     assertThat(kv.caches())
-        .containsExactly(new CacheStatus(RANGE, CacheState.RELOADING, Revision.NONE, 0, 0, Duration.ZERO));
+        .containsExactly(
+            new CacheStatus(RANGE, CacheState.RELOADING, Revision.NONE, 0, 0, Duration.ZERO));
 
     Duration staleness = cluster.await(loading).staleness();
     assertThat(kv.caches())

@@ -36,8 +36,10 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
+import dev.rondo.etcd.balancer.internal.observed.Listeners;
 import dev.rondo.etcd.balancer.internal.time.CloseWait;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.observer.CallObserver;
@@ -66,17 +68,17 @@ import org.slf4j.LoggerFactory;
  * a connection, such as the channel, the token source and the endpoint discovery. It closes them,
  * and the connection's threads, in the right order.
  */
-final class GrpcConnection
-    implements Connection,
-        Calls.Source,
-        Scheduler.Owner,
-        CallObservers.ObservedConnection,
-        ChannelListener {
+final class GrpcConnection implements Connection, Calls.Source, ChannelListener {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
+
+  /** Limits the memory that a stuck connection listener can take. */
+  private static final int MAX_WAITING_EVENTS = 10_000;
 
   private final ConnectionSettings settings;
   private final Scheduler scheduler;
-  private final EventDispatcher events;
+  private final Listeners<ConnectionEvent> listeners =
+      new Listeners<>("connection events", MAX_WAITING_EVENTS);
+  private final Executor callbacks;
   private final CallObservers observers;
   private final ConnectionCredentials credentials;
   private final EndpointChannel channel;
@@ -117,10 +119,9 @@ final class GrpcConnection
     this.settings = settings;
     this.scheduler = scheduler;
     CallbackExecutors executors = new CallbackExecutors(scheduler);
-    Executor callbacks =
+    this.callbacks =
         settings.executor() == null ? scheduler.callbacks() : executors.guard(settings.executor());
-    this.events = new EventDispatcher(callbacks);
-    events.add(listener);
+    addListener(listener);
     scheduler.pauses().setListener(this::paused);
     this.observers = new CallObservers(scheduler);
     firstObservers.forEach(observers::add);
@@ -147,9 +148,7 @@ final class GrpcConnection
             source.fixed());
     RestoreDetector store = channel.cluster().store();
     store.onReplaced(
-        () ->
-            events.dispatch(
-                new ConnectionEvent.StoreReplaced(Wire.revision(store.latest().revision()))));
+        () -> publish(new ConnectionEvent.StoreReplaced(Wire.revision(store.latest().revision()))));
     this.reachability = new Reachability(channel, this::discoveryFailure);
     this.outages = new OutageLog(reachability, scheduler);
     CallContext context =
@@ -163,7 +162,7 @@ final class GrpcConnection
             scheduler,
             callbacks,
             executors,
-            events::dispatch,
+            this::publish,
             observers);
     store.onOlderProbe(
         (begun, header) -> {
@@ -184,7 +183,7 @@ final class GrpcConnection
             listed ->
                 PlaintextRule.violation(
                     settings, EndpointSource.of(listed, source.isSchemeChosen())),
-            events::dispatch);
+            this::publish);
     channel.start();
     discovery.start();
     // skip in simulations, so that the first run equals later runs
@@ -206,11 +205,11 @@ final class GrpcConnection
     log.warn(
         "this process has not run for at least {} s, so calls may time out and leases may expire. Check its garbage collection and its CPU limit",
         atLeast.toSeconds());
-    events.dispatch(new ConnectionEvent.ProcessPaused(atLeast));
+    publish(new ConnectionEvent.ProcessPaused(atLeast));
   }
 
   private void onCredentialsReloaded(ConnectionEvent event) {
-    events.dispatch(event);
+    publish(event);
     channel.replaceConnections();
   }
 
@@ -230,38 +229,15 @@ final class GrpcConnection
   }
 
   @Override
-  public Scheduler scheduler() {
-    return scheduler;
-  }
-
-  @Override
-  public int storeEpoch() {
-    return calls.history().latest().epoch();
-  }
-
-  @Override
-  public void reportUnhandledEnd(String kind, Code code, String warning) {
-    calls().reportUnhandledEnd(kind, code, warning);
-  }
-
-  @Override
-  public void reportUndecodable() {
-    calls.reportUndecodable();
-  }
-
-  @Override
-  public <S> S shared(Class<S> type, Supplier<S> make) {
-    return calls.shared(type, make);
-  }
-
-  @Override
-  public CallObservers observers() {
-    return observers;
-  }
-
-  @Override
   public Subscription addListener(ConnectionListener listener) {
-    return events.add(Objects.requireNonNull(listener, "listener"));
+    Objects.requireNonNull(listener, "listener");
+    return listeners.add(
+        listener::onEvent, new SerialExecutor(callbacks, "the listener of a connection"));
+  }
+
+  private void publish(ConnectionEvent event) {
+    log.debug("{}", event);
+    listeners.publish(event);
   }
 
   @Override
@@ -491,7 +467,7 @@ final class GrpcConnection
 
   @Override
   public void onEvent(ConnectionEvent event) {
-    events.dispatch(event);
+    publish(event);
   }
 
   @Override

@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
+import dev.rondo.etcd.balancer.internal.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.StatusRequest;

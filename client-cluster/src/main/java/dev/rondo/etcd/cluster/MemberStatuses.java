@@ -2,7 +2,7 @@ package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
+import dev.rondo.etcd.balancer.internal.StatusAlarms;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import java.util.Comparator;
 import java.util.HashMap;

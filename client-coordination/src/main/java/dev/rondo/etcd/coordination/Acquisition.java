@@ -3,14 +3,15 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -35,7 +36,12 @@ record Acquisition<H extends HeldLock>(
     Duration timeout) {
   /** Waits for the outcome. If the thread is interrupted, this cancels the attempt and throws. */
   Optional<H> await() {
-    return observed.endAfter(this::awaitOutcome);
+    return observed.endAfter(
+        () -> {
+          Optional<H> held = Blocking.await(handOver(Function.identity(), Runnable::run));
+          held.ifPresent(HeldLock::assignToCurrentThread);
+          return held;
+        });
   }
 
   /**
@@ -57,25 +63,29 @@ record Acquisition<H extends HeldLock>(
     return await();
   }
 
-  private Optional<H> awaitOutcome() {
-    try {
-      Optional<H> held = scheduler.get(outcome);
-      held.ifPresent(HeldLock::assignToCurrentThread);
-      return held;
-    } catch (InterruptedException e) {
-      outcome.cancel(true);
-      var unused = outcome.thenAccept(Acquisition::release); // in case it has just succeeded
-      Thread.currentThread().interrupt();
-      throw failure(Code.CANCELLED, "interrupted", e);
-    } catch (ExecutionException e) {
-      throw failure(Objects.requireNonNull(e.getCause()));
-    }
-  }
-
   /** Returns a future for the application, which completes on the executor {@code callbacks}. */
   <T> CompletableFuture<T> future(Function<Optional<H>, T> result, Executor callbacks) {
-    return new Delivery<>(observed, outcome, result, Acquisition::release, this::failure)
-        .start(callbacks);
+    return OperationFuture.observed(
+        observed, () -> handOver(result, observed.inContext(callbacks)));
+  }
+
+  /** Passes the outcome to a future. If its caller gives up, the lock is released. */
+  private <T> OperationFuture<T> handOver(Function<Optional<H>, T> result, Executor completion) {
+    var future = new OperationFuture<T>(operation, WriteOutcome.NOT_APPLIED, scheduler, completion);
+    future.onAbandoned(
+        () -> {
+          var unused = outcome.thenAccept(Acquisition::release);
+        });
+    var unused =
+        future
+            .step(outcome)
+            .thenApply(result)
+            .whenComplete(
+                (held, thrown) ->
+                    future.end(
+                        held,
+                        thrown == null ? null : failure(CompletionExceptions.unwrapped(thrown))));
+    return future;
   }
 
   private static void release(Optional<? extends HeldLock> held) {

@@ -2,14 +2,13 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.internal.units.DurationText;
-import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
-import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.balancer.internal.Operations;
+import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Opens sessions and groups without blocking. Get an instance from {@link
@@ -58,10 +57,17 @@ public final class AsyncCoordinationClient {
    */
   public CompletableFuture<Session> session(Duration ttl, Duration margin) {
     Session.check(ttl, margin);
-    return open(
-        leases.async().keep(ttl),
-        lease -> new Session(recipes.connection(), lease, margin, recipes.tasks()),
-        lease -> lease.close(Duration.ZERO));
+    return Operations.open(
+        "session", leases.async().keep(ttl), lease -> session(lease, margin), Session::discard);
+  }
+
+  private Session session(KeptLease lease, Duration margin) {
+    try {
+      return new Session(recipes.connection(), lease, margin, recipes.tasks());
+    } catch (RuntimeException e) {
+      lease.close(Duration.ZERO);
+      throw e;
+    }
   }
 
   /** Opens a group without blocking; see {@link CoordinationClient#group(String)}. */
@@ -72,21 +78,11 @@ public final class AsyncCoordinationClient {
   /** Opens a group without blocking; see {@link CoordinationClient#group(String, Duration)}. */
   public CompletableFuture<Group> group(String name, Duration ttl) {
     Recipes.checkTtl(ttl);
-    return open(
+    return Operations.open(
+        "group",
         recipes.kvForWatches().async().cache(Group.keys(name)),
         members -> new Group(members, leases, ttl),
-        KeyCache::close);
-  }
-
-  /**
-   * Returns a future for the resource that {@code call} opens, converted by {@code wrap}. Closes
-   * the resource if it never reaches the caller.
-   */
-  private <R, T> CompletableFuture<T> open(
-      CompletableFuture<R> call, Function<R, T> wrap, Consumer<R> close) {
-    // The underlying call already reports to the call observers, and already completes on the
-    // application's executor.
-    return new Delivery<>(ObservedCall.NONE, call, wrap, close).start(Runnable::run);
+        Group::close);
   }
 
   @Override

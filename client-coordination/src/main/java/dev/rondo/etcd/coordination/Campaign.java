@@ -3,7 +3,6 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.coordination.Election.LeaderTask;
-import dev.rondo.etcd.coordination.holder.FailureLog;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.coordination.mirror.QueueMirrors;
 import dev.rondo.etcd.coordination.registry.sync.RegistryContext;
@@ -56,7 +56,7 @@ public final class CoordinationClient {
    */
   public static CoordinationClient over(Connection connection) {
     Objects.requireNonNull(connection, "connection");
-    TaskLoop tasks = TaskLoop.onPool(Scheduler.of(connection));
+    TaskLoop tasks = TaskLoop.onPool(Calls.over(connection).scheduler());
     KvClient kv = KvClient.over(connection);
     LeaseClient leases = LeaseClient.over(connection);
     Recipes recipes =

@@ -10,11 +10,9 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.coordination.counter.CounterState;
-import dev.rondo.etcd.coordination.counter.HighWaterMark;
-import dev.rondo.etcd.coordination.counter.ReservedIds;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -23,7 +21,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,9 +100,12 @@ public final class Counter {
    */
   public CompletableFuture<Long> addAsync(long change) {
     ObservedCall observed = recipes.startObserved(OPERATION);
-    return new Delivery<>(
-            observed, sum(change, /* isForIds= */ false, observed), Function.identity(), sum -> {})
-        .start(recipes.callbacks());
+    Executor callbacks = observed.inContext(recipes.callbacks());
+    var future =
+        new OperationFuture<Long>(OPERATION, WriteOutcome.UNKNOWN, recipes.scheduler(), callbacks);
+    var unused =
+        future.step(sum(change, /* isForIds= */ false, observed)).whenComplete(future::end);
+    return OperationFuture.observed(observed, () -> future);
   }
 
   private CompletableFuture<Long> sum(long change, boolean isForIds, ObservedCall observed) {

@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.coordination.holder.FailureLog;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import java.time.Duration;
 import java.util.Objects;
@@ -329,10 +329,11 @@ public final class Election {
     return unwrapped(thrown) instanceof EtcdException known && known.code() == code;
   }
 
+  /** Unwraps what the task got from a future, with either {@code get} or {@code join}. */
   private static @Nullable Throwable unwrapped(Exception thrown) {
-    return thrown instanceof CompletionException || thrown instanceof ExecutionException
+    return thrown instanceof ExecutionException
         ? thrown.getCause()
-        : thrown;
+        : CompletionExceptions.unwrapped(thrown);
   }
 
   /**

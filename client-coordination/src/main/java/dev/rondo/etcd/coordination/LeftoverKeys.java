@@ -5,11 +5,11 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.recheck.LatePutSearch;
-import dev.rondo.etcd.coordination.shared.CompletionExceptions;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -227,7 +227,7 @@ final class LeftoverKeys {
     isScanning = false;
     if (wrapped == null) {
       forgotten = Collections.max(List.of(forgotten, earlier.newest));
-    } else if (wrapped.getCause() instanceof EtcdException known
+    } else if (CompletionExceptions.unwrapped(wrapped) instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER) {
       return;
     }

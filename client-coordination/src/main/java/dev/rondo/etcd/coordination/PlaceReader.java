@@ -8,7 +8,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.coordination.shared.CompletionExceptions;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.RangeResult;

@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.coordination.holder.LossNotifier;
 import dev.rondo.etcd.coordination.mirror.Handover;
 import dev.rondo.etcd.coordination.shared.KeyIdentity;
 import dev.rondo.etcd.kv.AsyncKvClient;

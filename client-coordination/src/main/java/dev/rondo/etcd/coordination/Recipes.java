@@ -8,15 +8,12 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.internal.observed.CallObservers;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.coordination.mirror.QueueMirrors;
-import dev.rondo.etcd.coordination.shared.ForeignKeys;
-import dev.rondo.etcd.coordination.shared.HeldLocks;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -56,17 +53,21 @@ record Recipes(
     return tasks.scheduler();
   }
 
+  private Calls calls() {
+    return Calls.over(connection);
+  }
+
+  /** Returns how often the client has found etcd's store replaced, for example by a restore. */
   int storeEpoch() {
-    return ((CallObservers.ObservedConnection) connection).storeEpoch();
+    return calls().history().latest().epoch();
   }
 
   HeldLocks heldLocks() {
-    return ((CallObservers.ObservedConnection) connection).shared(HeldLocks.class, HeldLocks::new);
+    return calls().shared(HeldLocks.class, HeldLocks::new);
   }
 
   ForeignKeys foreignKeys() {
-    return ((CallObservers.ObservedConnection) connection)
-        .shared(ForeignKeys.class, ForeignKeys::new);
+    return calls().shared(ForeignKeys.class, ForeignKeys::new);
   }
 
   /**
@@ -88,8 +89,7 @@ record Recipes(
 
   /** Tells the connection's call observers that the current thread is starting a call. */
   ObservedCall startObserved(String operation) {
-    return CallObservers.of(connection)
-        .start(new CallStart(operation, kv.settings().isBackground()));
+    return calls().with(kv.settings()).startObserved(operation);
   }
 
   /**
@@ -97,7 +97,7 @@ record Recipes(
    * for that. Logs the warning, and emits a connection event so that metrics can count it.
    */
   void reportUnhandledEnd(String kind, Code code, String warning) {
-    ((CallObservers.ObservedConnection) connection).reportUnhandledEnd(kind, code, warning);
+    calls().reportUnhandledEnd(kind, code, warning);
   }
 
   /**

@@ -138,6 +138,11 @@ public final class Session implements AutoCloseable {
     tasks.execute(this::cleanUp);
   }
 
+  /** Closes a session that the application has never received, without blocking. */
+  void discard() {
+    lease.close(Duration.ZERO);
+  }
+
   /**
    * Ends the session because its lease is about to expire, has been lost, or was closed together
    * with the client.

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.coordination;
 
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -74,7 +75,7 @@ final class SharedSessions {
             .exceptionally(
                 wrapped -> {
                   bySeconds.remove(seconds, shared);
-                  shared.session.completeExceptionally(wrapped.getCause());
+                  shared.session.completeExceptionally(CompletionExceptions.unwrapped(wrapped));
                   return null;
                 });
   }

@@ -17,10 +17,10 @@
  *       deleted in the end.
  *   <li>{@code LeftoverKeys} finds keys that a restore or a late put has brought back, or that a
  *       copy of the process has created.
- *   <li>{@code holder.LossNotifier} gives a holder time to stop before the client deletes the key
- *       of a lost lock.
- *   <li>{@code Delivery} passes a result to the application, or releases the result if the
- *       application has cancelled its future.
+ *   <li>{@code LossNotifier} gives a holder time to stop before the client deletes the key of a
+ *       lost lock.
+ *   <li>{@code Acquisition} passes the lock to the application, or releases it if the application
+ *       has given up.
  * </ul>
  *
  * <p>Their mutable state is mostly confined to the <em>task loop</em>, {@code Recipes.tasks}, which

@@ -5,7 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.simulation.ApplicationThread;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.util.List;
@@ -55,7 +55,7 @@ class CloseTimesTest extends TwoProcesses {
             .election(name)
             .startCampaign(
                 "me",
-                leadership -> Scheduler.of(connection).sleep(FOREVER),
+                leadership -> Calls.over(connection).scheduler().sleep(FOREVER),
                 ApplicationThread.executor(cluster.loop(), process));
     cluster.runUntil("the leadership", () -> campaign.leadership().isPresent());
     return campaign;

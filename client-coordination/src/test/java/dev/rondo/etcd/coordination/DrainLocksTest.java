@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.simulation.ApplicationThread;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
@@ -157,7 +157,7 @@ class DrainLocksTest extends TwoProcesses {
 
   @Test
   void aWaitingCampaignStopsAndALeadingCampaignContinues() {
-    Election.LeaderTask<?> task = leadership -> Scheduler.of(connection).sleep(FOREVER);
+    Election.LeaderTask<?> task = leadership -> Calls.over(connection).scheduler().sleep(FOREVER);
     Campaign leading = first.election("e").startCampaign("leading", task, threads);
     cluster.runUntil("the leadership", () -> leading.leadership().isPresent());
     Campaign waiting = first.election("e").startCampaign("waiting", task, threads);

@@ -10,7 +10,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.coordination.Election.LeaderTask;
 import dev.rondo.etcd.simulation.ApplicationThread;
 import dev.rondo.etcd.testing.CapturedLog;
@@ -269,6 +269,6 @@ class LossListenersTest extends TwoProcesses {
   }
 
   private void sleep(Duration time) throws InterruptedException {
-    Scheduler.of(connection).sleep(time);
+    Calls.over(connection).scheduler().sleep(time);
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.coordination.Election.LeaderTask;
 import dev.rondo.etcd.simulation.ApplicationThread;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
@@ -155,7 +155,7 @@ class TaskFailureLogTest extends TwoProcesses {
     return start(
         leadership -> {
           try {
-            Scheduler.of(connection).sleep(FOREVER);
+            Calls.over(connection).scheduler().sleep(FOREVER);
           } catch (InterruptedException e) {
             throw failure.apply(e);
           }

@@ -21,7 +21,6 @@ import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.lease.single.SingleRenewal;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseLeasesRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;

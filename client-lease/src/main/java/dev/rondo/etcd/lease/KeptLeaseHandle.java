@@ -119,13 +119,11 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public Subscription onStateChange(Consumer<LeaseStatus> listener) {
-    requireNonNull(listener, "listener");
     return lease.notifier().onStateChange(listener);
   }
 
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
-    requireNonNull(listener, "listener");
     return lease.notifier().onRenewal(listener);
   }
 
@@ -149,7 +147,6 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public Subscription onLoss(Consumer<LeaseLoss> listener) {
-    requireNonNull(listener, "listener");
     return lease.notifier().onLoss(listener);
   }
 

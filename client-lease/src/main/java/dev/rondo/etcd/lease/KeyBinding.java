@@ -3,6 +3,7 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.units.DurationText;
@@ -19,8 +20,6 @@ import dev.rondo.etcd.lease.BindingPhase.Unbinding;
 import dev.rondo.etcd.lease.BindingPhase.Unbound;
 import dev.rondo.etcd.lease.BindingPhase.Wanted;
 import dev.rondo.etcd.lease.BindingRpcs.StoredKey;
-import dev.rondo.etcd.lease.watch.BoundKeyWatcher;
-import dev.rondo.etcd.lease.watch.ReplacedValues;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +29,9 @@ import org.jspecify.annotations.Nullable;
  * records what the application wants, and this class sends the requests that bring etcd into that
  * state. Only one request is in flight at a time, so that requests cannot overtake each other.
  *
- * <p>Confined to the lease's task loop, except for the listener methods {@link #onPut} and {@link
- * #onPossibleChange}.
+ * <p>Confined to the lease's task loop.
  */
-final class KeyBinding implements BoundKeyWatcher.KeyListener {
+final class KeyBinding {
   /** The collection that holds all bindings of the lease. */
   interface Owner {
     RegrantPhase leasePhase();
@@ -60,7 +58,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   private final Owner owner;
   private final TaskLoop tasks;
-  private final BoundKeyWatcher watcher;
   private final Bytes fullKey; // including the namespace prefix
   private final Backoff backoff;
   private final ReplacedValues replaced = new ReplacedValues();
@@ -69,6 +66,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   // What the client knows about the key in etcd.
   private BoundKey status;
+  private @Nullable BoundKeyWatch watch; // null unless the phase is a watched one
   private long revision; // the last known mod revision
   private boolean needsCheck; // the key may have changed since the last request was sent
 
@@ -82,7 +80,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     this.owner = owner;
     this.calls = calls;
     this.tasks = tasks;
-    this.watcher = BoundKeyWatcher.of(calls);
     this.fullKey = fullKey;
     this.backoff = new Backoff(calls.scheduler());
     this.status = new BoundKey(key, BoundKey.State.PENDING, Optional.empty());
@@ -111,10 +108,12 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
         && !(other instanceof Wanted now && now.value().equals(before.value()))) {
       replaced.add(before.value());
     }
-    if (other.isWatched() && !previous.isWatched()) {
-      watcher.add(fullKey, this);
-    } else if (previous.isWatched() && !other.isWatched()) {
-      watcher.remove(fullKey, this);
+    if (other.isWatched() && watch == null) {
+      watch = new BoundKeyWatch(calls, tasks, fullKey, this::keyPut, this::requestCheck);
+      watch.start();
+    } else if (!other.isWatched() && watch != null) {
+      watch.close();
+      watch = null;
     }
     if (!isBound()) {
       next = null;
@@ -238,15 +237,12 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     moveTo(new Unbound()).endWait(BindingRpcs.closed());
   }
 
-  @Override
-  public void onPut(LeaseId lease, Bytes value) {
-    tasks.execute(() -> putWith(lease, value));
-  }
-
-  private void putWith(LeaseId lease, Bytes value) {
+  private void keyPut(KeyValue stored) {
     boolean isOwnExpected =
         inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
-    if (!isOwnExpected || !lease.equals(owner.leasePhase().lease().id()) || isOutdated(value)) {
+    if (!isOwnExpected
+        || !stored.lease().equals(owner.leasePhase().lease().id())
+        || isOutdated(stored.value())) {
       requestCheck();
     }
   }
@@ -256,11 +252,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
         && phase instanceof Wanted wanted
         && !wanted.value().equals(stored)
         && replaced.contains(stored);
-  }
-
-  @Override
-  public void onPossibleChange() {
-    tasks.execute(this::requestCheck);
   }
 
   private void requestCheck() {

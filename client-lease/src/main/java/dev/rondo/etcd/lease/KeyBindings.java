@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.observed.Listeners;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.util.LinkedHashMap;
@@ -25,8 +26,9 @@ final class KeyBindings implements KeyBinding.Owner {
   private final Calls calls;
   private final Namespace namespace;
   private final TaskLoop tasks;
+  private final Executor callbacks;
   private final Supplier<RegrantPhase> leasePhase;
-  private final LeaseListeners<BoundKey> listeners;
+  private final Listeners<BoundKey> listeners = new Listeners<>("lease events");
   private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>(); // task loop only
   private final Map<Bytes, BoundKey> keys = new LinkedHashMap<>(); // guarded by itself
 
@@ -44,8 +46,8 @@ final class KeyBindings implements KeyBinding.Owner {
     this.calls = calls;
     this.namespace = namespace;
     this.tasks = tasks;
+    this.callbacks = callbacks;
     this.leasePhase = leasePhase;
-    this.listeners = new LeaseListeners<>(tasks, callbacks);
   }
 
   List<BoundKey> keys() {
@@ -55,7 +57,7 @@ final class KeyBindings implements KeyBinding.Owner {
   }
 
   Subscription onChange(Consumer<BoundKey> listener) {
-    return listeners.add(listener);
+    return listeners.add(listener, callbacks);
   }
 
   CompletableFuture<Void> bind(Bytes key, Bytes value, ObservedCall call, Executor completion) {
@@ -138,7 +140,7 @@ final class KeyBindings implements KeyBinding.Owner {
     synchronized (keys) {
       keys.put(key.key(), key);
     }
-    listeners.deliver(key);
+    listeners.publish(key);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.observed.Listeners;
+import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,9 +23,9 @@ final class LeaseNotifier {
   private final BooleanSupplier isReleased;
   private final SerialExecutor callbacks;
   private final CompletableFuture<LeaseLoss> loss = new CompletableFuture<>();
-  private final LeaseListeners<LeaseStatus> stateListeners;
-  private final LeaseListeners<LeaseLoss> lossListeners;
-  private final LeaseListeners<LeaseGrant> renewalListeners;
+  private final Listeners<LeaseStatus> stateListeners = new Listeners<>("lease events");
+  private final Listeners<LeaseLoss> lossListeners = new Listeners<>("lease events");
+  private final Listeners<LeaseGrant> renewalListeners = new Listeners<>("lease events");
   private final List<ExpiryListener> expiryListeners = new ArrayList<>(); // not called yet
   private volatile boolean isLossAwaited;
 
@@ -38,10 +40,10 @@ final class LeaseNotifier {
     this.renewer = renewer;
     this.isReleased = isReleased;
     this.callbacks = new SerialExecutor(executor, LISTENER);
-    Executor whileOpen = call -> callbacks.execute(() -> runUnlessReleased(call));
-    this.stateListeners = new LeaseListeners<>(renewer.tasks(), callbacks);
-    this.lossListeners = new LeaseListeners<>(renewer.tasks(), whileOpen);
-    this.renewalListeners = new LeaseListeners<>(renewer.tasks(), whileOpen);
+  }
+
+  private void callWhileOpen(Runnable call) {
+    callbacks.execute(() -> runUnlessReleased(call));
   }
 
   private void runUnlessReleased(Runnable call) {
@@ -52,22 +54,22 @@ final class LeaseNotifier {
 
   /**
    * Returns whether the application would learn of a loss, through a listener or through {@code
-   * whenLost()}. Must be called on the task loop.
+   * whenLost()}.
    */
   boolean isLossHandled() {
     return isLossAwaited || !stateListeners.isEmpty() || !lossListeners.isEmpty();
   }
 
   Subscription onStateChange(Consumer<LeaseStatus> listener) {
-    return stateListeners.add(listener);
+    return stateListeners.add(listener, callbacks);
   }
 
   Subscription onRenewal(Consumer<LeaseGrant> listener) {
-    return renewalListeners.addFromLatest(listener);
+    return renewalListeners.addFromLatest(listener, this::callWhileOpen);
   }
 
   Subscription onLoss(Consumer<LeaseLoss> listener) {
-    return lossListeners.addFromLatest(listener);
+    return lossListeners.addFromLatest(listener, this::callWhileOpen);
   }
 
   /**
@@ -77,7 +79,7 @@ final class LeaseNotifier {
   Subscription onNearExpiry(Duration before, Runnable listener) {
     ExpiryListener expiring = new ExpiryListener(before.toNanos(), listener);
     renewer.tasks().execute(() -> expiryListeners.add(expiring));
-    return expiring;
+    return new NamedSubscription("near expiry", expiring::remove);
   }
 
   CompletableFuture<LeaseLoss> whenLost() {
@@ -86,16 +88,16 @@ final class LeaseNotifier {
   }
 
   void stateChanged(LeaseStatus status) {
-    stateListeners.deliver(status);
+    stateListeners.publish(status);
   }
 
   void renewed(LeaseGrant grant) {
-    renewalListeners.deliver(grant);
+    renewalListeners.publish(grant);
   }
 
   void lost(LeaseLoss found) {
     callbacks.execute(() -> loss.complete(found));
-    lossListeners.deliver(found);
+    lossListeners.publish(found);
   }
 
   void closed() {
@@ -124,7 +126,7 @@ final class LeaseNotifier {
   }
 
   /** A listener that is called when the lease's remaining time drops to {@code beforeNanos}. */
-  private final class ExpiryListener implements Subscription {
+  private final class ExpiryListener {
     private final long beforeNanos;
     private final Runnable listener;
     private volatile boolean isRemoved;
@@ -140,15 +142,9 @@ final class LeaseNotifier {
       }
     }
 
-    @Override
-    public void close() {
+    void remove() {
       isRemoved = true;
       renewer.tasks().execute(() -> expiryListeners.remove(this));
-    }
-
-    @Override
-    public String toString() {
-      return "Subscription[near expiry, isClosed=" + isRemoved + "]";
     }
   }
 }

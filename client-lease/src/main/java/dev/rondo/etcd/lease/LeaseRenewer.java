@@ -5,7 +5,6 @@ import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.lease.stream.RenewalStream;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
 import java.util.HashSet;

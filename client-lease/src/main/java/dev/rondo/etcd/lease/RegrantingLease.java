@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.observed.Listeners;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -39,9 +40,10 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
   private final AsyncLeaseClient leases;
   private final Duration ttl; // as requested, which may be less than granted
   private final TaskLoop tasks;
+  private final Executor callbacks;
   private final KeyBindings bindings;
-  private final LeaseListeners<LeaseStatus> stateListeners;
-  private final LeaseListeners<LeaseGrant> renewalListeners;
+  private final Listeners<LeaseStatus> stateListeners = new Listeners<>("lease events");
+  private final Listeners<LeaseGrant> renewalListeners = new Listeners<>("lease events");
   private final AtomicBoolean isClosed = new AtomicBoolean(); // set before the phase changes
 
   // Written on the task loop, and read by any thread.
@@ -66,11 +68,8 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     this.phase = new Kept(first);
     this.backoff = new Backoff(calls.scheduler());
     this.tasks = new TaskLoop(calls.scheduler(), this::end);
-    Executor callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
+    this.callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
     this.bindings = new KeyBindings(calls.background(), namespace, tasks, callbacks, () -> phase);
-    this.stateListeners = new LeaseListeners<>(tasks, callbacks);
-    this.renewalListeners =
-        new LeaseListeners<>(tasks, call -> callbacks.execute(() -> runUnlessClosed(call)));
   }
 
   private void runUnlessClosed(Runnable call) {
@@ -98,7 +97,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   private void renewed(KeptLease from, LeaseGrant grant) {
     if (from == phase.lease()) {
-      renewalListeners.deliver(grant);
+      renewalListeners.publish(grant);
     }
   }
 
@@ -110,11 +109,11 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
       case LOST -> {
         phase = new Lost(kept.lease(), null);
         bindings.lost();
-        stateListeners.deliver(status);
+        stateListeners.publish(status);
         regrant();
       }
       case CLOSED -> end();
-      default -> stateListeners.deliver(status);
+      default -> stateListeners.publish(status);
     }
   }
 
@@ -166,7 +165,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     if (followsRenewals) {
       followRenewals(granted);
     }
-    stateListeners.deliver(granted.status());
+    stateListeners.publish(granted.status());
     bindings.restore();
   }
 
@@ -207,14 +206,14 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public Subscription onStateChange(Consumer<LeaseStatus> listener) {
-    requireNonNull(listener, "listener");
-    return stateListeners.add(listener);
+    return stateListeners.add(listener, callbacks);
   }
 
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
-    requireNonNull(listener, "listener");
-    Subscription subscription = renewalListeners.addFromLatest(listener);
+    Subscription subscription =
+        renewalListeners.addFromLatest(
+            listener, call -> callbacks.execute(() -> runUnlessClosed(call)));
     tasks.execute(
         () -> {
           if (!followsRenewals) {
@@ -226,7 +225,6 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
-    requireNonNull(listener, "listener");
     return bindings.onChange(listener);
   }
 
@@ -323,7 +321,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     phase = new Over(phase.lease());
     LeaseRegistry.of(calls).remove(this);
     bindings.close();
-    stateListeners.deliver(status());
+    stateListeners.publish(status());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.lease.pace.RenewalPace;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,8 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.lease.pace.RenewalPace;
-import dev.rondo.etcd.lease.single.SingleRenewal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -14,7 +14,7 @@
  *       {@code RenewalStreams} sends their renewals, and fails over between members.
  *   <li>{@code RegrantingLease} implements {@code SelfHealingLease} by replacing each lost lease
  *       with a new one. It has one {@code KeyBinding} per bound key, which decides when to write
- *       the key again. {@code BoundKeyWatcher} tells a binding when its key may have changed.
+ *       the key again. A {@code BoundKeyWatch} tells a binding when its key may have changed.
  * </ul>
  */
 @NullMarked

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.DamageReports;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
-import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
+import dev.rondo.etcd.balancer.internal.StatusAlarms;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.wire.AlarmMember;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.discovery;
 
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.cluster.EndpointOrigins;
 import dev.rondo.etcd.balancer.dns.DnsClient;
@@ -19,9 +20,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -241,7 +242,7 @@ public final class Discovery {
       objection.apply(answer).ifPresentOrElse(this::ignoreMemberList, () -> useMemberList(answer));
       return;
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = CompletionExceptions.unwrapped(Objects.requireNonNull(failure));
     if (MemberLookup.isLasting(cause)) {
       ignoreMemberList(MemberLookup.reason(cause));
     } else {

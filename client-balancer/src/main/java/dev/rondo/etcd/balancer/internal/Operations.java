@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -96,7 +97,9 @@ public final class Operations {
     CompletableFuture<T> handle = call.thenApply(open);
     var unused =
         handle.whenComplete(
-            (result, wrapped) -> opened.end(result, wrapped == null ? null : wrapped.getCause()));
+            (result, wrapped) ->
+                opened.end(
+                    result, wrapped == null ? null : CompletionExceptions.unwrapped(wrapped)));
     opened.onAbandoned(
         () -> {
           var unusedClosing = handle.thenAccept(close);

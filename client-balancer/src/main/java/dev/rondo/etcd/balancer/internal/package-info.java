@@ -14,6 +14,7 @@
  *   <li>{@code StreamReopener} decides where and when a failed stream is reopened.
  *   <li>{@code RestoreDetector} detects that the cluster has been restored from a backup; see
  *       {@code docs/decisions/restore.md}.
+ *   <li>{@code DamageReports} says whose data the client must not trust.
  *   <li>{@code Advice} contains the remedies that error messages suggest for etcd's errors.
  * </ul>
  */

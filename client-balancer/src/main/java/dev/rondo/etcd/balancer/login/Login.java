@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
@@ -382,10 +383,8 @@ public final class Login implements TokenSource {
    * {@link EtcdException}.
    */
   public static Optional<EtcdException> failure(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause instanceof EtcdException login ? Optional.of(login) : Optional.empty();
+    return CompletionExceptions.unwrapped(failure) instanceof EtcdException login
+        ? Optional.of(login)
+        : Optional.empty();
   }
 }

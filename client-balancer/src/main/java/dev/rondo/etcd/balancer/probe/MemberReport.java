@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
+import dev.rondo.etcd.balancer.internal.StatusAlarms;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.StatusResponse;
 import java.util.List;

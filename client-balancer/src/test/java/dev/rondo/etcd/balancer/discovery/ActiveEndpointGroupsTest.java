@@ -5,9 +5,9 @@ import static dev.rondo.etcd.balancer.endpoint.EndpointStatus.State.CONNECTING;
 import static dev.rondo.etcd.balancer.endpoint.EndpointStatus.State.DISCONNECTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,13 @@ class ActiveEndpointGroupsTest {
                         Optional.empty(),
                         0,
                         Optional.empty(),
-                        false, false, Optional.empty(), MemberVerdict.HEALTHY, "", List.of(), false))
+                        false,
+                        false,
+                        Optional.empty(),
+                        MemberVerdict.HEALTHY,
+                        "",
+                        List.of(),
+                        false))
             .toList(),
         time.nanoTime());
   }

@@ -4,7 +4,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
-import dev.rondo.etcd.balancer.internal.alarm.StatusAlarms;
+import dev.rondo.etcd.balancer.internal.StatusAlarms;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.ResponseHeader;

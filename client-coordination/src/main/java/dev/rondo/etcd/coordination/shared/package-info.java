@@ -1,8 +1,4 @@
-/**
- * State and helpers that the coordination classes share. Not exported. For each connection, {@code
- * HeldLocks} tracks the locks that are held or awaited, and {@code ForeignKeys} remembers which
- * lock names have other keys under them.
- */
+/** What the contenders of a lock share with the package {@code mirror}. Not exported. */
 @NullMarked
 package dev.rondo.etcd.coordination.shared;
 

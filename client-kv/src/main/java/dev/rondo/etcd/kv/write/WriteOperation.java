@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -10,9 +11,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.wire.TxnResponse;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -120,18 +119,12 @@ final class WriteOperation<T> extends OperationFuture<T> {
                 if (failure == null) {
                   next.accept(value);
                 } else {
-                  failed.accept(unwrap(failure));
+                  failed.accept(CompletionExceptions.unwrapped(failure));
                 }
               } catch (RuntimeException | Error e) { // would otherwise be lost in the unused future
                 fail(e);
               }
             });
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException
-        ? Objects.requireNonNull(failure.getCause())
-        : failure;
   }
 
   /**

@@ -28,12 +28,6 @@ import java.util.random.RandomGenerator;
  * but still runs tasks.
  */
 public abstract class Scheduler implements Executor {
-  /** Implemented by the connection, to give access to its scheduler. */
-  public interface Owner {
-    /** Returns the scheduler of this connection. */
-    Scheduler scheduler();
-  }
-
   private final Deadline.Ticker clock;
   private final ScheduledExecutorService timers;
   private final PauseDetector pauses = new PauseDetector();
@@ -48,14 +42,6 @@ public abstract class Scheduler implements Executor {
   /** Creates a scheduler that has its own threads and uses the system clock. */
   public static Scheduler start() {
     return SystemScheduler.create();
-  }
-
-  /**
-   * Returns the scheduler of a {@code Connection}. The parameter is an {@code Object} because this
-   * package cannot depend on that type.
-   */
-  public static Scheduler of(Object connection) {
-    return ((Owner) connection).scheduler();
   }
 
   /**

@@ -3,7 +3,7 @@ package dev.rondo.etcd.coordination.registry.sync;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.coordination.shared.CompletionExceptions;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

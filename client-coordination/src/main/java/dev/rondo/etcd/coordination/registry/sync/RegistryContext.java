@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -32,7 +33,7 @@ public record RegistryContext<T>(
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
 
   Scheduler scheduler() {
-    return Scheduler.of(connection);
+    return Calls.over(connection).scheduler();
   }
 
   Backoff newBackoff() {

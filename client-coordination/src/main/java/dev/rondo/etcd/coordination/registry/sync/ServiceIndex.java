@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.balancer.internal.observed.CallObservers;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.cache.CacheBatch;
@@ -107,7 +107,7 @@ final class ServiceIndex<T> {
 
   private void skip(ServiceInstances<T> instances, InstanceKey key) {
     instances.skip(key.id());
-    ((CallObservers.ObservedConnection) context.connection()).reportUndecodable();
+    Calls.over(context.connection()).reportUndecodable();
   }
 
   private void delete(Bytes key) {

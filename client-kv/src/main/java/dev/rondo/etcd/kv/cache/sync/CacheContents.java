@@ -3,7 +3,7 @@ package dev.rondo.etcd.kv.cache.sync;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
+import dev.rondo.etcd.balancer.internal.DamageReports;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheEnd;

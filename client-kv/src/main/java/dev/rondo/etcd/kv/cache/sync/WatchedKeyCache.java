@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.observed.Listeners;
 import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.cache.CacheEnd;
@@ -37,15 +38,12 @@ import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.kv.watch.stream.RevisionListener;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -72,8 +70,8 @@ public final class WatchedKeyCache implements KeyCache {
   private volatile @Nullable CacheEnd end; // written by the watch's listener
   private final CompletableFuture<Void> handedOut = new CompletableFuture<>();
 
-  // One for each state listener. They report the state changes that the watch does not cause.
-  private final List<Runnable> stateRechecks = new CopyOnWriteArrayList<>();
+  // Tells the state listeners of the state changes that the watch does not cause.
+  private final Listeners<WatchHandle> stateRechecks = new Listeners<>("state changes");
 
   /** Creates a cache that has not started yet; see {@link #start}. */
   public WatchedKeyCache(
@@ -312,22 +310,12 @@ public final class WatchedKeyCache implements KeyCache {
           }
         };
     Executor serial = new SerialExecutor(calls.executor(), "the listener for the state of a watch");
-    AtomicBoolean isClosed = new AtomicBoolean();
-    Runnable recheck =
-        () ->
-            serial.execute(
-                () -> {
-                  if (!isClosed.get()) {
-                    report.accept(watch.state());
-                  }
-                });
-    stateRechecks.add(recheck);
+    Subscription ofContents = stateRechecks.add(now -> report.accept(now.state()), serial);
     Subscription ofWatch = watch.onStateChange(report, serial);
     return new NamedSubscription(
         "state changes",
         () -> {
-          isClosed.set(true);
-          stateRechecks.remove(recheck);
+          ofContents.close();
           ofWatch.close();
         });
   }
@@ -391,7 +379,7 @@ public final class WatchedKeyCache implements KeyCache {
       }
       waiters.wake();
       if (contents.mirrorOutdatedFor().isPresent() != wasOutdated || isReloadTooSlow()) {
-        stateRechecks.forEach(Runnable::run);
+        stateRechecks.publish(watch);
       }
     }
 

@@ -2,17 +2,13 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
+import dev.rondo.etcd.balancer.internal.observed.Listeners;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.kv.watch.WatchStatus;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +28,7 @@ final class PublishedState {
   private record StateSince(WatchState state, long since, long inactiveSince) {}
 
   private final WatchDelivery delivery;
-  private volatile List<Consumer<WatchState>> listeners = List.of(); // written under this lock
+  private final Listeners<WatchState> listeners = new Listeners<>("state changes");
   private volatile StateSince current;
   private volatile ResponseHeader firstHeader = ResponseHeader.NONE;
 
@@ -47,7 +43,7 @@ final class PublishedState {
       long now = delivery.now();
       long inactiveSince = current.state() == WatchState.ACTIVE ? now : current.inactiveSince();
       current = new StateSince(next, now, inactiveSince);
-      listeners.forEach(listener -> listener.accept(next));
+      listeners.publish(next);
     }
   }
 
@@ -104,30 +100,7 @@ final class PublishedState {
 
   /** Adds a state listener. It is called on {@code executor}, for one state change at a time. */
   Subscription addListener(Consumer<WatchState> listener, Executor executor) {
-    Objects.requireNonNull(listener, "listener");
-    Executor callbacks = new SerialExecutor(executor, "the listener for the state of a watch");
-    AtomicBoolean isClosed = new AtomicBoolean();
-    Consumer<WatchState> queued =
-        state ->
-            callbacks.execute(
-                () -> {
-                  if (!isClosed.get()) {
-                    listener.accept(state);
-                  }
-                });
-    changeListeners(all -> all.add(queued));
-    return new NamedSubscription(
-        "state changes",
-        () -> {
-          isClosed.set(true);
-          changeListeners(all -> all.remove(queued));
-        });
-  }
-
-  /** Replaces the list, because an empty {@code CopyOnWriteArrayList} takes 56 B in each watch. */
-  private synchronized void changeListeners(Consumer<List<Consumer<WatchState>>> change) {
-    List<Consumer<WatchState>> copy = new ArrayList<>(listeners);
-    change.accept(copy);
-    listeners = List.copyOf(copy);
+    return listeners.add(
+        listener, new SerialExecutor(executor, "the listener for the state of a watch"));
   }
 }

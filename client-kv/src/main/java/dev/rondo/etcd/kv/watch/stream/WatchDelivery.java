@@ -72,6 +72,10 @@ final class WatchDelivery {
     return listener != null;
   }
 
+  boolean isListed() {
+    return !(listener instanceof UnlistedListener);
+  }
+
   boolean isForCache() {
     return listener instanceof RevisionListener;
   }

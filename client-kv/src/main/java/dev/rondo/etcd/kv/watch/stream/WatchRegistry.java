@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
 import dev.rondo.etcd.kv.watch.WatchStatus;
+import java.util.Optional;
 
 /**
  * The open watches of a connection, from which the client lists their {@link WatchStatus}.
@@ -11,7 +12,7 @@ import dev.rondo.etcd.kv.watch.WatchStatus;
 public final class WatchRegistry extends StatusRegistry<ResumableWatch, WatchStatus> {
 
   private WatchRegistry() {
-    super(watch -> watch.state().status());
+    super(watch -> watch.delivery().isListed() ? watch.state().status() : Optional.empty());
   }
 
   /** Returns the registry of the connection. */

@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.alarm.DamageReports;
+import dev.rondo.etcd.balancer.internal.DamageReports;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.seeds.lease;
 
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.coordination.Campaign;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.seeds.run.Application;
@@ -119,7 +119,8 @@ public final class Campaigns implements SeededWorkload {
       healAtEnd(application, leadership);
     }
     try {
-      Scheduler.of(application.etcd.connection())
+      Calls.over(application.etcd.connection())
+          .scheduler()
           .sleep(resigns ? run.loop.millis(200, 4_000) : Duration.ofHours(1));
     } finally {
       run.reach(leadership.isHeld() ? "campaign that resigns" : "campaign that loses");

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.single;
+package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * After such a response, this class looks up the current term, and retries if the response came
  * from an earlier term.
  */
-public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse> {
+final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse> {
   private static final String OPERATION = Rpcs.Lease.KEEP_ALIVE.operation();
   private static final Duration MAX_BACKOFF = Duration.ofMillis(250);
 
@@ -49,14 +49,14 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
    * Renews the lease. The future completes with etcd's response, or fails with {@link #notFound} if
    * the lease does not exist.
    */
-  public static CompletableFuture<LeaseKeepAliveResponse> send(Calls calls, long id) {
+  static CompletableFuture<LeaseKeepAliveResponse> send(Calls calls, long id) {
     var renewal = new SingleRenewal(calls, id);
     var unused = renewal.step(renewal.renew(calls)).whenComplete(renewal::finish);
     return renewal;
   }
 
   /** Returns the exception for a renewal whose response says that the lease does not exist. */
-  public static EtcdException notFound() {
+  static EtcdException notFound() {
     return EtcdException.of(
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.stream;
+package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * One keep-alive stream to one endpoint. It tracks which renewals are unanswered, and when they
  * were sent. Confined to the renewer's task loop.
  */
-public final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
+final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
   /** Receives the events of a stream, on the task loop. Implemented by the stream's owner. */
-  public interface RenewalListener {
+  interface RenewalListener {
     /** Called when a stream has become ready, so that the owner can send the queued renewals. */
     void flush();
 
@@ -68,7 +68,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   private long lastResponse; // when the last response arrived
   private long lastAnswered; // when the newest answered renewal was sent
 
-  public RenewalStream(RenewalListener owner, TaskLoop tasks, Calls calls) {
+  RenewalStream(RenewalListener owner, TaskLoop tasks, Calls calls) {
     this.owner = owner;
     this.calls = calls;
     this.lastResponse = calls.scheduler().nanoTime();
@@ -78,11 +78,11 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     rpc.request(MAX_PENDING_RESPONSES);
   }
 
-  public Optional<MemberKey> member() {
+  Optional<MemberKey> member() {
     return rpc.member();
   }
 
-  public String where() {
+  String where() {
     return rpc.member().map(MemberKey::toString).orElse("no endpoint");
   }
 
@@ -91,7 +91,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     return rpc.maxParallel(/* isSlow= */ slowRenewals >= SLOW_IN_A_ROW);
   }
 
-  public boolean isReady() {
+  boolean isReady() {
     return rpc.isReady();
   }
 
@@ -99,7 +99,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * Repeats an unanswered renewal, unless the stream is not ready or the repetition would only
    * lengthen the queue at a slow member; see {@link RepetitionPause}.
    */
-  public void repeat(LeaseId id) {
+  void repeat(LeaseId id) {
     if (isReady() && repetitionPause.tryRepeat(calls.scheduler().nanoTime())) {
       send(id);
     }
@@ -110,7 +110,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * leases are queued at a slow member, this renewal would keep the queue from draining, so it is
    * treated like a repetition.
    */
-  public void sendDue(LeaseId id) {
+  void sendDue(LeaseId id) {
     if (slowRenewals >= SLOW_IN_A_ROW && inFlight() > 1) {
       repeat(id);
     } else {
@@ -118,34 +118,34 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     }
   }
 
-  public void send(LeaseId id) {
+  void send(LeaseId id) {
     unanswered
         .computeIfAbsent(id, sent -> new UnansweredRenewals())
         .add(calls.scheduler().nanoTime());
     rpc.send(LeaseKeepAliveRequest.newBuilder().setID(id.value()).build());
   }
 
-  public void cancel(String reason) {
+  void cancel(String reason) {
     rpc.cancel(reason);
   }
 
   /**
    * Returns the leases with unanswered renewals, starting with the lease that has waited longest.
    */
-  public Iterable<LeaseId> unanswered() {
+  Iterable<LeaseId> unanswered() {
     return unanswered.keySet();
   }
 
-  public int inFlight() {
+  int inFlight() {
     return unanswered.size();
   }
 
-  public boolean isUnanswered(LeaseId id) {
+  boolean isUnanswered(LeaseId id) {
     return unanswered.containsKey(id);
   }
 
   /** Returns the lease that has waited longest for a response. */
-  public Optional<LeaseId> first() {
+  Optional<LeaseId> first() {
     return unanswered.keySet().stream().findFirst();
   }
 
@@ -153,7 +153,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * Matches a response to the lease's oldest unanswered renewal, and returns when that renewal was
    * sent. Returns null if the lease has no unanswered renewal on this stream.
    */
-  public @Nullable Long answered(LeaseId id) {
+  @Nullable Long answered(LeaseId id) {
     UnansweredRenewals sent = unanswered.get(id);
     if (sent == null) {
       return null;
@@ -177,7 +177,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   }
 
   /** See {@link RpcStream#renewalCountsFrom}. */
-  public long countsFrom(long sentAt) {
+  long countsFrom(long sentAt) {
     return rpc.renewalCountsFrom(sentAt);
   }
 
@@ -185,12 +185,12 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * Stops waiting for responses for this lease. Returns whether the stream has no unanswered
    * renewals left.
    */
-  public boolean forget(LeaseId id) {
+  boolean forget(LeaseId id) {
     unanswered.remove(id);
     return unanswered.isEmpty();
   }
 
-  public boolean hasAnsweredSince(long time) {
+  boolean hasAnsweredSince(long time) {
     return lastResponse - time > 0;
   }
 
@@ -198,7 +198,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    * Returns whether the server has answered a renewal that was sent after this lease's unanswered
    * renewal. etcd answers in order, but {@code etcd grpc-proxy} does not.
    */
-  public boolean hasSkipped(LeaseId id) {
+  boolean hasSkipped(LeaseId id) {
     UnansweredRenewals sent = unanswered.get(id);
     return sent != null && lastAnswered - sent.oldest() > 0;
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.counter;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
  * down. After a restore, that state is not in the history, and the mark stays until the counter has
  * reached it again.
  */
-public final class HighWaterMark {
+final class HighWaterMark {
   /** What is known about why the counter is below the mark. */
   private enum Cause {
     NOT_CHECKED,
@@ -36,22 +36,22 @@ public final class HighWaterMark {
    *
    * @param storeEpoch returns a number that changes when the client notices a restore
    */
-  public HighWaterMark(IntSupplier storeEpoch) {
+  HighWaterMark(IntSupplier storeEpoch) {
     this.storeEpoch = storeEpoch;
   }
 
   /** Returns whether the counter's key is known to have existed. */
-  public boolean isSet() {
+  boolean isSet() {
     return !mark.isMissing();
   }
 
   /** Returns the revision at which the counter's key was at the mark. */
-  public Revision revision() {
+  Revision revision() {
     return mark.modRevision();
   }
 
   /** Records a state that etcd has reported. */
-  public void saw(CounterState state) {
+  void saw(CounterState state) {
     if (!isBelow(state)) {
       moveTo(state);
     } else if (!state.canFollow(mark)) {
@@ -60,7 +60,7 @@ public final class HighWaterMark {
   }
 
   /** Records an addition that this process has made. */
-  public void wrote(CounterState before, CounterState after) {
+  void wrote(CounterState before, CounterState after) {
     isTotal |= after.number() < before.number();
     if (!isBelow(before) || !isBelow(after)) {
       moveTo(after);
@@ -72,12 +72,12 @@ public final class HighWaterMark {
    * #allows}, and pass the outcome to {@link #historyRead}, {@link #historyLost} or {@link
    * #historyCompacted}.
    */
-  public boolean needsHistory(CounterState current, long change, boolean isForIds) {
+  boolean needsHistory(CounterState current, long change, boolean isForIds) {
     return cause == Cause.NOT_CHECKED && mayRepeat(current, change, isForIds);
   }
 
   /** Records what the key was at {@link #revision}, according to etcd's present history. */
-  public void historyRead(List<KeyValue> found, CounterState current) {
+  void historyRead(List<KeyValue> found, CounterState current) {
     if (found.stream()
         .anyMatch(kv -> kv.modRevision().equals(revision()) && kv.value().equals(mark.value()))) {
       isTotal |= current.createRevision().equals(mark.createRevision());
@@ -88,12 +88,12 @@ public final class HighWaterMark {
   }
 
   /** Records that etcd has not reached {@link #revision}. */
-  public void historyLost() {
+  void historyLost() {
     cause = Cause.RESTORE;
   }
 
   /** Records that etcd has compacted {@link #revision}. */
-  public void historyCompacted(CounterState current) {
+  void historyCompacted(CounterState current) {
     if (markEpoch != storeEpoch.getAsInt()) {
       cause = Cause.RESTORE;
     } else if (mark.hasLease() && !current.createRevision().equals(mark.createRevision())) {
@@ -109,7 +109,7 @@ public final class HighWaterMark {
    *
    * @param isForIds whether all numbers between the current one and the sum are handed out as IDs
    */
-  public boolean allows(CounterState current, long change, boolean isForIds) {
+  boolean allows(CounterState current, long change, boolean isForIds) {
     return !mayRepeat(current, change, isForIds) || (cause == Cause.UNKNOWN && !isForIds);
   }
 

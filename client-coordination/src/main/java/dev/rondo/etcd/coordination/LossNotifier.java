@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.holder;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.time.CloseWait;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Notifies a holder that its lock is lost, and reports when the holder has stopped. The client
  * deletes the lock key only then, because the deletion lets the next holder start. Thread-safe.
  */
-public final class LossNotifier {
+final class LossNotifier {
   private static final Logger log = LoggerFactory.getLogger(LossNotifier.class);
 
   /**
@@ -49,19 +49,19 @@ public final class LossNotifier {
    * @param callbacks the application's executor, which runs the listeners
    * @param name describes the lock in log messages
    */
-  public LossNotifier(TaskLoop tasks, Executor callbacks, Supplier<String> name) {
+  LossNotifier(TaskLoop tasks, Executor callbacks, Supplier<String> name) {
     this.tasks = tasks;
     this.callbacks = callbacks;
     this.name = name;
   }
 
   /** Returns a future that completes in the task loop as soon as the lock is lost. */
-  public CompletableFuture<Void> loss() {
+  CompletableFuture<Void> loss() {
     return loss;
   }
 
   /** Adds a listener, which runs on the application's executor. */
-  public Subscription add(Runnable listener) {
+  Subscription add(Runnable listener) {
     Registration registration = new Registration(listener);
     listeners.add(registration);
     if (isClosed) {
@@ -77,7 +77,7 @@ public final class LossNotifier {
    *
    * @param end completes when the task has ended
    */
-  public void setTaskEnd(CompletableFuture<Void> end) {
+  void setTaskEnd(CompletableFuture<Void> end) {
     taskEnd = end.copy();
     taskThread = Thread.currentThread();
   }
@@ -86,7 +86,7 @@ public final class LossNotifier {
    * Makes closing the client wait for {@code release}, the deletion of the lock key that follows
    * {@link #notifyLoss}.
    */
-  public void trackRelease(CompletableFuture<Void> release) {
+  void trackRelease(CompletableFuture<Void> release) {
     tasks.scheduler().closeWait().trackDelayed(release, STOP_TIMEOUT, this::atClientClose);
   }
 
@@ -125,7 +125,7 @@ public final class LossNotifier {
    * @return a future that completes in the task loop when the holder has stopped, or after {@link
    *     #STOP_TIMEOUT}
    */
-  public CompletableFuture<Void> notifyLoss() {
+  CompletableFuture<Void> notifyLoss() {
     notifyingThread = Thread.currentThread();
     boolean isNew = loss.complete(null);
     notifyingThread = null;
@@ -178,7 +178,7 @@ public final class LossNotifier {
    * the leader's task or is stuck in {@code System.exit}. So after half of the timeout, the
    * remaining listeners are started on the client's own threads.
    */
-  public void awaitListeners() {
+  void awaitListeners() {
     CloseWait wait = tasks.scheduler().closeWait();
     CompletableFuture<Void> finished = whenFinished();
     wait.await(finished, STOP_TIMEOUT.dividedBy(2));
@@ -187,7 +187,7 @@ public final class LossNotifier {
   }
 
   /** Discards the listeners that have not started yet, and any listeners that are added later. */
-  public void close() {
+  void close() {
     isClosed = true;
     listeners.forEach(Registration::close);
   }

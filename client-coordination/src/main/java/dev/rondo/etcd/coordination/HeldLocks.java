@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.shared;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The locks, permits and leaderships that are held through one connection, and the attempts to
  * acquire more. The connection closes this object before it closes the leases. Thread-safe.
  */
-public final class HeldLocks implements AutoCloseable {
+final class HeldLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HeldLocks.class);
 
   /** Limits the length of the warning. */
@@ -71,7 +71,7 @@ public final class HeldLocks implements AutoCloseable {
    * @param left completes once the attempt has succeeded, or has tried to remove its key
    * @return whether the attempt may start
    */
-  public boolean admit(CompletableFuture<?> outcome, CompletableFuture<?> left) {
+  boolean admit(CompletableFuture<?> outcome, CompletableFuture<?> left) {
     synchronized (this) {
       if (!isDraining) {
         var attempt = new Attempt(outcome, left);
@@ -98,7 +98,7 @@ public final class HeldLocks implements AutoCloseable {
             null));
   }
 
-  public boolean isDraining() {
+  boolean isDraining() {
     return isDraining;
   }
 
@@ -106,7 +106,7 @@ public final class HeldLocks implements AutoCloseable {
    * Fails all running and future attempts, and then waits until no lock of any kind except {@code
    * ignored} is held. See {@code CoordinationClient.drainLocks}.
    */
-  public void drain(Scheduler scheduler, String ignored, Duration timeout) {
+  void drain(Scheduler scheduler, String ignored, Duration timeout) {
     long start = scheduler.nanoTime();
     for (Attempt attempt : startDraining()) {
       // The attempt also tracks its own clean-up, but may do so on its caller's thread, after this
@@ -146,19 +146,19 @@ public final class HeldLocks implements AutoCloseable {
    * @param kind such as "read lock"
    * @param keys the range of the lock's queue, including the namespace
    */
-  public synchronized void add(Object lock, String kind, KeyRange keys, BooleanSupplier isHeld) {
+  synchronized void add(Object lock, String kind, KeyRange keys, BooleanSupplier isHeld) {
     locks.put(lock, new Entry(kind, keys, isHeld, null));
     byQueue.computeIfAbsent(keys, absent -> ConcurrentHashMap.newKeySet()).add(lock);
   }
 
   /** Records that the current thread is the holder of {@code lock}. */
-  public void assignToCurrentThread(Object lock) {
+  void assignToCurrentThread(Object lock) {
     locks.computeIfPresent(
         lock,
         (same, old) -> new Entry(old.kind(), old.keys(), old.isHeld(), Thread.currentThread()));
   }
 
-  public synchronized void remove(Object lock) {
+  synchronized void remove(Object lock) {
     Entry removed = locks.remove(lock);
     if (removed != null) {
       byQueue.computeIfPresent(
@@ -167,7 +167,7 @@ public final class HeldLocks implements AutoCloseable {
   }
 
   /** Returns the kind of lock that is held in the queue {@code keys}, if any. */
-  public Optional<String> kindHeldAt(KeyRange keys) {
+  Optional<String> kindHeldAt(KeyRange keys) {
     return byQueue.getOrDefault(keys, Set.of()).stream()
         .map(locks::get)
         .filter(Objects::nonNull)
@@ -177,7 +177,7 @@ public final class HeldLocks implements AutoCloseable {
   }
 
   /** Returns whether a lock of any kind except {@code ignored} is held. */
-  public boolean isAnyHeldExcept(String ignored) {
+  boolean isAnyHeldExcept(String ignored) {
     return held().anyMatch(lock -> !lock.kind().equals(ignored));
   }
 

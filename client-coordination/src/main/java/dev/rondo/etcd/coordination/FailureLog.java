@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.holder;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -16,11 +16,11 @@ import org.slf4j.Logger;
  * logged as a single line. Any other failure gets its stack trace. So does any failure that
  * involves an application exception, whether as the wrapper, the cause or a suppressed exception.
  */
-public final class FailureLog {
+final class FailureLog {
   private FailureLog() {}
 
   /** Logs {@code thrown} as a warning. */
-  public static void warn(Logger log, String message, Throwable thrown) {
+  static void warn(Logger log, String message, Throwable thrown) {
     Throwable failure = unwrapped(thrown);
     if (failure instanceof EtcdException known && isExpected(known.code()) && hidesNothing(known)) {
       log.warn("{}: {}", message, failure.toString());
@@ -33,7 +33,7 @@ public final class FailureLog {
    * Returns whether {@code thrown} merely reports an interrupt, a cancellation or a closed client,
    * with no application exception attached.
    */
-  public static boolean isOnlyStop(Throwable thrown) {
+  static boolean isOnlyStop(Throwable thrown) {
     Throwable failure = unwrapped(thrown);
     return (failure instanceof InterruptedException && hidesNothing(failure))
         || isOnly(Code.CANCELLED, thrown)
@@ -44,7 +44,7 @@ public final class FailureLog {
    * Returns whether {@code thrown} merely reports that a call failed with this code, with no
    * application exception attached.
    */
-  public static boolean isOnly(Code code, Throwable thrown) {
+  static boolean isOnly(Code code, Throwable thrown) {
     return unwrapped(thrown) instanceof EtcdException known
         && known.code() == code
         && hidesNothing(known);

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.internal.alarm;
+package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.wire.AlarmMember;

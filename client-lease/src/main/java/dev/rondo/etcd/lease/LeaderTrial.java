@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.stream;
+package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * but not renewals, no lease loses any time, because the original renewal still goes to the other
  * member. Confined to the renewer's task loop.
  */
-public final class LeaderTrial {
+final class LeaderTrial {
   /**
    * The minimum time between two trials. It limits how often the renewals move when elections are
    * frequent.
@@ -25,7 +25,7 @@ public final class LeaderTrial {
   private @Nullable RenewalStream stream;
   private long mayStartAt;
 
-  public LeaderTrial(Calls calls, Function<Calls, RenewalStream> opener) {
+  LeaderTrial(Calls calls, Function<Calls, RenewalStream> opener) {
     this.calls = calls;
     this.opener = opener;
     this.mayStartAt = calls.scheduler().nanoTime();
@@ -35,7 +35,7 @@ public final class LeaderTrial {
    * Starts a trial by also sending the lease's renewal to the leader. Does nothing if the leader is
    * unknown, if {@code current} is the leader, or if the last trial was too recent.
    */
-  public void startIfDue(MemberKey current, LeaseId id) {
+  void startIfDue(MemberKey current, LeaseId id) {
     boolean isElsewhere = calls.leader().filter(leader -> !leader.equals(current)).isPresent();
     if (isElsewhere && calls.scheduler().nanoTime() - mayStartAt >= 0) {
       cancel();
@@ -50,7 +50,7 @@ public final class LeaderTrial {
    * and its member is the leader. The trial has then succeeded, and the caller takes over the
    * stream.
    */
-  public boolean succeedsWith(RenewalStream answering) {
+  boolean succeedsWith(RenewalStream answering) {
     if (answering != stream) {
       return false;
     }
@@ -62,7 +62,7 @@ public final class LeaderTrial {
     return true;
   }
 
-  public void cancel() {
+  void cancel() {
     if (stream != null) {
       stream.cancel("renewals do not move to this member");
       stream = null;

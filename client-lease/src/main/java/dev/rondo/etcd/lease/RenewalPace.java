@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.pace;
+package dev.rondo.etcd.lease;
 
 import java.time.Duration;
 
@@ -11,7 +11,7 @@ import java.time.Duration;
  * proxy's own renewal has to wait for the following one. So if a server answers late, the client
  * sends the next renewal early.
  */
-public final class RenewalPace {
+final class RenewalPace {
   /**
    * The minimum time that the schedule aims to leave for a response before the lease becomes {@code
    * AT_RISK}.
@@ -36,7 +36,7 @@ public final class RenewalPace {
   private String server = "";
 
   /** Records that the server {@code by} answered a renewal after {@code latency}. */
-  public void answered(String by, long latency, long ttl) {
+  void answered(String by, long latency, long ttl) {
     if (!by.equals(server)) {
       server = by;
       answers = Answers.NONE;
@@ -54,7 +54,7 @@ public final class RenewalPace {
   }
 
   /** Returns whether the next renewal should be sent early, because the server may answer late. */
-  public boolean shouldRenewEarly() {
+  boolean shouldRenewEarly() {
     return answers == Answers.ONE_PROMPT || answers == Answers.LATE;
   }
 
@@ -63,7 +63,7 @@ public final class RenewalPace {
    * #shouldRenewEarly} is true. The delay is a quarter of the TTL, but ends no later than the
    * moment at which the lease becomes {@code AT_RISK}.
    */
-  public static long afterAnswer(long ttl, long latency) {
+  static long afterAnswer(long ttl, long latency) {
     return Math.min(ttl / 4, Math.max(0, ttl / 3 * 2 - latency));
   }
 
@@ -73,14 +73,14 @@ public final class RenewalPace {
    * later time. Only short leases are repeated, because a late answer may also come from a server
    * that is busy.
    */
-  public boolean isRepeated(long ttl) {
+  boolean isRepeated(long ttl) {
     return answers != Answers.PROMPT && ttl <= SHORT_TTL;
   }
 
   /**
    * Returns the interval between repetitions of a renewal, for use if {@link #isRepeated} is true.
    */
-  public static long repeatInterval(long ttl) {
+  static long repeatInterval(long ttl) {
     return ttl / 12;
   }
 
@@ -90,7 +90,7 @@ public final class RenewalPace {
    * {@link #latest} if that is shorter, which leaves room for jitter. It is never less than a
    * quarter of the TTL.
    */
-  public static long afterRenewal(long ttl) {
+  static long afterRenewal(long ttl) {
     return Math.max(ttl / 4, Math.min(ttl / 10 * 3, latest(ttl) / 11 * 10));
   }
 
@@ -98,7 +98,7 @@ public final class RenewalPace {
    * Returns the longest delay between two renewals that still leaves {@link #TIME_TO_ANSWER} for
    * the response before the lease becomes {@code AT_RISK}.
    */
-  public static long latest(long ttl) {
+  static long latest(long ttl) {
     return ttl / 3 * 2 - TIME_TO_ANSWER;
   }
 }

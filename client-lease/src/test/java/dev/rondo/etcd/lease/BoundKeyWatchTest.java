@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.watch;
+package dev.rondo.etcd.lease;
 
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
@@ -25,7 +24,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-class BoundKeyWatcherTest {
+class BoundKeyWatchTest {
   private static final Bytes KEY = Bytes.utf8("key");
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.stream;
+package dev.rondo.etcd.lease;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

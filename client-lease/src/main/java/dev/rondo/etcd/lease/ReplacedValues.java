@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.watch;
+package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Bytes;
 import java.util.LinkedHashSet;
@@ -10,7 +10,7 @@ import java.util.Set;
  * still be stuck in a frozen member or a proxy, and be applied after a newer value. Not
  * thread-safe.
  */
-public final class ReplacedValues {
+final class ReplacedValues {
   private static final int LIMIT = 256;
 
   /**
@@ -20,7 +20,7 @@ public final class ReplacedValues {
   private final Set<Integer> hashes = new LinkedHashSet<>();
 
   /** Adds a value, and forgets the oldest value if there are more than {@link #LIMIT}. */
-  public void add(Bytes value) {
+  void add(Bytes value) {
     hashes.remove(value.hashCode());
     hashes.add(value.hashCode());
     if (hashes.size() > LIMIT) {
@@ -32,7 +32,7 @@ public final class ReplacedValues {
    * Returns whether {@code value} is among the remembered values. A hash collision can cause a
    * false positive.
    */
-  public boolean contains(Bytes value) {
+  boolean contains(Bytes value) {
     return hashes.contains(value.hashCode());
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.shared;
+package dev.rondo.etcd.api.internal;
 
 import java.util.concurrent.CompletionException;
 

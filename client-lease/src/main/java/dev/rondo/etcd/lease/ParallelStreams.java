@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease.stream;
+package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -16,7 +16,7 @@ import java.util.function.Function;
  * are opened when renewals queue up there. The same is done for a leader that is slow to answer
  * every renewal. Confined to the renewer's task loop.
  */
-public final class ParallelStreams {
+final class ParallelStreams {
   /** Limits the streams per member. At a 20 ms round trip, 64 carry about 3,000 renewals/s. */
   private static final int MAX_STREAMS = 64;
 
@@ -37,7 +37,7 @@ public final class ParallelStreams {
   private final List<RenewalStream> streams = new ArrayList<>(); // never empty
   private long mayGrowAt;
 
-  public ParallelStreams(RenewalStream first, Calls calls, Function<Calls, RenewalStream> opener) {
+  ParallelStreams(RenewalStream first, Calls calls, Function<Calls, RenewalStream> opener) {
     this.calls = calls;
     this.opener = opener;
     this.mayGrowAt = calls.scheduler().nanoTime();
@@ -45,20 +45,20 @@ public final class ParallelStreams {
   }
 
   /** Returns the oldest stream. Additional streams are opened to the same member if possible. */
-  public RenewalStream first() {
+  RenewalStream first() {
     return streams.get(0);
   }
 
-  public List<RenewalStream> all() {
+  List<RenewalStream> all() {
     return Collections.unmodifiableList(streams);
   }
 
-  public int inFlight() {
+  int inFlight() {
     return streams.stream().mapToInt(RenewalStream::inFlight).sum();
   }
 
   /** Returns the stream that has an unanswered renewal of this lease, if there is one. */
-  public Optional<RenewalStream> awaiting(LeaseId id) {
+  Optional<RenewalStream> awaiting(LeaseId id) {
     return streams.stream().filter(stream -> stream.isUnanswered(id)).findFirst();
   }
 
@@ -68,7 +68,7 @@ public final class ParallelStreams {
    *
    * @param load how many renewals are queued or in flight
    */
-  public Optional<RenewalStream> next(int load) {
+  Optional<RenewalStream> next(int load) {
     resize(load);
     // Cap each stream's share, or the first stream to become ready would get all renewals.
     int share = Math.max(MAX_QUEUE, load / streams.size() + 1);
@@ -96,7 +96,7 @@ public final class ParallelStreams {
    * Removes an additional stream that has ended, and stops adding streams for a while. Returns
    * false if {@code over} is the first stream, which is not removed.
    */
-  public boolean drop(RenewalStream over) {
+  boolean drop(RenewalStream over) {
     mayGrowAt = calls.scheduler().nanoTime() + GROWTH_BACKOFF.toNanos();
     return over != first() && streams.remove(over);
   }
@@ -105,7 +105,7 @@ public final class ParallelStreams {
    * Removes a stream that the server has ended because of a single lease. Returns false if it is
    * the only stream, which is not removed.
    */
-  public boolean replace(RenewalStream over) {
+  boolean replace(RenewalStream over) {
     return streams.size() > 1 && streams.remove(over);
   }
 }

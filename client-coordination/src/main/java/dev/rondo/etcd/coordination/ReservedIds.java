@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.counter;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import java.util.function.IntToLongFunction;
  * after any such gap. The gap is measured by the wall clock, because the monotonic clock may stand
  * still in an image.
  */
-public final class ReservedIds {
+final class ReservedIds {
   private static final Duration MAX_GAP = Duration.ofSeconds(3);
 
   private final Scheduler scheduler;
@@ -30,7 +30,7 @@ public final class ReservedIds {
   // not use up a whole block for each one.
   private long maxSize = Integer.MAX_VALUE;
 
-  public ReservedIds(Scheduler scheduler) {
+  ReservedIds(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
@@ -40,7 +40,7 @@ public final class ReservedIds {
    * @param block the largest number of IDs to reserve
    * @param reserve reserves the given number of IDs, and returns the last of them
    */
-  public long next(int block, IntToLongFunction reserve) {
+  long next(int block, IntToLongFunction reserve) {
     lock.lock();
     try {
       Instant now = scheduler.now();

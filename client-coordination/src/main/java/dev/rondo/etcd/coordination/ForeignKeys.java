@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.shared;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * lock's name that do not belong to its contenders. A finding only determines how the client reads
  * a queue, so an outdated finding costs time but cannot break mutual exclusion. Thread-safe.
  */
-public final class ForeignKeys {
+final class ForeignKeys {
   private static final Logger log = LoggerFactory.getLogger(ForeignKeys.class);
 
   private static final int MAX_FINDINGS = 1024;
@@ -23,7 +23,7 @@ public final class ForeignKeys {
   private static final int MAX_WARNINGS = 10;
 
   /** What the latest read of a queue has found. The last two findings make a queue crowded. */
-  public enum Finding {
+  enum Finding {
     UNKNOWN,
     UNCROWDED,
     MANY_KEYS,
@@ -34,11 +34,11 @@ public final class ForeignKeys {
   private final Map<Bytes, Finding> findings = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<KeyRange> warned = new HashSet<>();
 
-  public synchronized Finding of(Bytes queue) {
+  synchronized Finding of(Bytes queue) {
     return findings.getOrDefault(queue, Finding.UNKNOWN);
   }
 
-  public synchronized void record(Bytes queue, Finding finding) {
+  synchronized void record(Bytes queue, Finding finding) {
     findings.put(queue, finding);
     if (findings.size() > MAX_FINDINGS) {
       findings.remove(findings.keySet().iterator().next());
@@ -46,7 +46,7 @@ public final class ForeignKeys {
   }
 
   /** Logs a warning, unless one has already been logged for this range. */
-  public void warnOnce(String operation, KeyRange keys) {
+  void warnOnce(String operation, KeyRange keys) {
     if (isFirstWarning(keys)) {
       log.warn(
           "the {} at {} shares its prefix with other keys, which slow it down and block etcdctl"

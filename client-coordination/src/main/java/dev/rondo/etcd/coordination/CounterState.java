@@ -1,4 +1,4 @@
-package dev.rondo.etcd.coordination.counter;
+package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
@@ -9,7 +9,7 @@ import dev.rondo.etcd.kv.Txn;
 import java.util.List;
 
 /** The state of a counter's key at one time. */
-public record CounterState(
+record CounterState(
     long number,
     Bytes value,
     Revision createRevision,
@@ -17,7 +17,7 @@ public record CounterState(
     long version,
     boolean hasLease) {
   /** The state of a counter whose key does not exist. */
-  public static final CounterState MISSING =
+  static final CounterState MISSING =
       new CounterState(0, Bytes.EMPTY, Revision.NONE, Revision.NONE, 0, false);
 
   /**
@@ -25,7 +25,7 @@ public record CounterState(
    *
    * @throws dev.rondo.etcd.api.DecodingException if the stored value is not a number
    */
-  public static CounterState of(List<KeyValue> found) {
+  static CounterState of(List<KeyValue> found) {
     if (found.isEmpty()) {
       return MISSING;
     }
@@ -39,12 +39,12 @@ public record CounterState(
         !kv.lease().isNone());
   }
 
-  public boolean isMissing() {
+  boolean isMissing() {
     return version == 0;
   }
 
   /** Returns the state after {@code sum} has been written at {@code revision}. */
-  public CounterState after(long sum, Revision revision) {
+  CounterState after(long sum, Revision revision) {
     return new CounterState(
         sum,
         Codec.int64().encode(sum),
@@ -58,7 +58,7 @@ public record CounterState(
    * Starts a transaction that succeeds only if the key is still in this state. It compares the
    * value as well as the revision, because etcd reuses revisions after a restore from a backup.
    */
-  public Txn whenUnchanged(Bytes key) {
+  Txn whenUnchanged(Bytes key) {
     Compare sameRevision = Compare.modRevision(key).isEqualTo(modRevision);
     return isMissing()
         ? Txn.when(sameRevision)
