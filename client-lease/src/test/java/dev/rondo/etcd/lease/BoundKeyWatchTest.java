@@ -5,14 +5,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
-import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.watch.WatchStatus;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
-import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -38,11 +37,21 @@ class BoundKeyWatchTest {
     var lease = leases.selfHealing(ofMinutes(1));
     lease.bind(KEY, KEY);
 
-    var delete = DeleteRangeRequest.newBuilder().setKey(Wire.bytes(KEY)).build();
-    cluster.await(Calls.over(cluster.connect()).call(Rpcs.Kv.DELETE, delete, response -> response));
+    KvClient.over(cluster.connect()).delete(KEY);
     cluster.advance(ofSeconds(20));
 
     assertThat(leases.timeToLiveWithKeys(lease.id()).orElseThrow().keys()).containsExactly(KEY);
+  }
+
+  @Test
+  void theWatchOfABoundKeyIsNotAmongTheApplicationsWatches() {
+    Connection connection = cluster.connect();
+    KvClient kv = KvClient.over(connection);
+    LeaseClient.over(connection).selfHealing(ofMinutes(1)).bind(KEY, KEY);
+    kv.watch("other", batch -> {});
+    cluster.advance(ofSeconds(1));
+
+    assertThat(kv.watches()).extracting(WatchStatus::range).containsExactly(KeyRange.key("other"));
   }
 
   private ClientInterceptor delayingWatches(Duration delay) {

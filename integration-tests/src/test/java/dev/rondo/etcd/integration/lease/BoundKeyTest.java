@@ -11,10 +11,12 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.run.Smoke;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -89,6 +91,43 @@ class BoundKeyTest {
 
       requireComeback(root, KeyRange.prefix("a/"), 2);
       assertThat(log.text()).containsOnlyOnce("may not read").doesNotContain("unreadable");
+    }
+  }
+
+  @Test
+  void needsPermissionOnlyForTheKeyItself() {
+    try (var guarded = Guarded.start(backend);
+        var root = guarded.root()) {
+      root.auth().grantPermission("a", Permission.readWrite(KeyRange.key("worker")));
+      try (var alice = guarded.alice();
+          var lease = alice.leases().selfHealing(TTL)) {
+        lease.bind("worker", "here");
+
+        requireComeback(root, KeyRange.key("worker"), 1);
+        assertThat(log.text()).doesNotContain("may not read");
+      }
+    }
+  }
+
+  @Test
+  void restoresAKeyThroughTheGrpcProxyThatWasDeletedAndCompactedDuringADisconnect() {
+    try (var cluster = backend.cluster().start();
+        var direct = Etcd.builder().endpoints(cluster.endpoints()).build();
+        var proxy = GrpcProxy.start(cluster);
+        var link = TcpProxy.to("127.0.0.1", URI.create(proxy.endpoint()).getPort());
+        var etcd = Etcd.builder().endpoints("http://" + link.authority()).build();
+        var lease = etcd.leases().selfHealing(TTL)) {
+      lease.bind("worker", "here");
+      requireComeback(direct, KeyRange.key("worker"), 1);
+
+      link.refuse();
+      direct.kv().delete("worker");
+      direct.kv().put("other", "1");
+      direct.kv().compact(direct.kv().put("other", "2").header().revision());
+      link.accept();
+
+      await().until(() -> value(direct, "worker").isPresent());
+      requireComeback(direct, KeyRange.key("worker"), 1);
     }
   }
 

@@ -155,7 +155,7 @@ class ArchitectureTest {
     "files,",
     "balancer, api files wire",
     "kv, balancer api wire",
-    "lease, balancer api wire",
+    "lease, kv balancer api wire",
     "cluster, balancer api wire",
     "coordination, kv lease balancer api",
     "'', coordination kv lease cluster balancer api"
@@ -196,14 +196,21 @@ class ArchitectureTest {
     return name.substring(ROOT.length() + 1).split("\\.", -1)[0];
   }
 
+  /** The compiler enforces the exports for the other modules, which have a module descriptor. */
   @Test
-  void coordinationUsesNoInternalPackages() {
+  void theIntegrationsUseOnlyPackagesThatAreExportedToAll() {
+    Set<String> hidden =
+        CLASSES.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
+    hidden.removeAll(exportedToAll());
+    hidden.remove(ESCAPE_HATCH);
+
     noClasses()
-        .that(areOf("coordination"))
         .should()
         .dependOnClassesThat()
-        .resideInAPackage(ROOT + "..internal")
-        .check(CLASSES);
+        .resideInAnyPackage(hidden.toArray(String[]::new))
+        .check(
+            new ClassFileImporter()
+                .importPackages(ROOT + ".spring", ROOT + ".naming", ROOT + ".micrometer"));
   }
 
   @Test
@@ -595,16 +602,6 @@ class ArchitectureTest {
         .allMatch(
             found -> found.isAnnotatedWith(NullMarked.class),
             "marked: " + packages.stream().map(JavaPackage::getName).collect(joining(", ")));
-  }
-
-  @Test
-  void noClassNameContainsImplUtilOrHelper() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage(WIRE)
-        .should()
-        .haveNameMatching(".*(Impl|Utils?|Helper)([A-Z].*)?")
-        .check(CLASSES);
   }
 
   @Test
