@@ -50,6 +50,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the dependencies between modules and packages, and the types in public signatures. */
 @CiOnly
@@ -197,8 +198,9 @@ class ArchitectureTest {
   }
 
   /** The compiler enforces the exports for the other modules, which have a module descriptor. */
-  @Test
-  void theIntegrationsUseOnlyPackagesThatAreExportedToAll() {
+  @ParameterizedTest
+  @ValueSource(strings = {"grpc-naming", "micrometer", "spring-boot-starter"})
+  void anIntegrationUsesOnlyPackagesThatAreExportedToAll(String module) {
     Set<String> hidden =
         CLASSES.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
     hidden.removeAll(exportedToAll());
@@ -210,7 +212,7 @@ class ArchitectureTest {
         .resideInAnyPackage(hidden.toArray(String[]::new))
         .check(
             new ClassFileImporter()
-                .importPackages(ROOT + ".spring", ROOT + ".naming", ROOT + ".micrometer"));
+                .importPath(Path.of("../integrations", module, "target/classes")));
   }
 
   @Test
