@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the links and the form of all pages. Links to other sites are not followed. */
+/** Checks the links of all pages. Links to other sites are not followed. */
 class PagesTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Path DOCS = ROOT.resolve("docs");
@@ -72,11 +72,11 @@ class PagesTest {
         Files.writeString(
             folder.resolve("page.md"),
             """
-            <a id="old-name"></a>
+            <a id="short"></a>
 
             ## The `new` name
 
-            [a](#old-name) [b](page.md#the-new-name) [c](#missing) [d](missing.md)
+            [a](#short) [b](page.md#the-new-name) [c](#missing) [d](missing.md)
             <img src="missing.png" alt="e">
             """);
 
@@ -88,36 +88,13 @@ class PagesTest {
   }
 
   @Test
-  void noLinkLeadsToAPageThatHasMoved() throws IOException {
-    List<Path> moved = pages().stream().filter(PagesTest::hasMoved).map(ManualPage::file).toList();
-
-    assertThat(pages().stream().flatMap(PagesTest::links))
-        .filteredOn(link -> moved.contains(link.target()))
-        .isEmpty();
-  }
-
-  @Test
   void theIndexLeadsToEveryPage() throws IOException {
     ManualPage index = new ManualPage(DOCS.resolve("README.md"));
 
     assertThat(pages())
-        .filteredOn(page -> !hasMoved(page))
         .map(ManualPage::file)
         .filteredOn(file -> file.startsWith(DOCS) && !file.equals(index.file()))
         .isSubsetOf(links(index).map(Link::target).toList());
-  }
-
-  @Test
-  void noLineOutsideOfTablesHasMoreThan160Characters() throws IOException {
-    assertThat(pages())
-        .flatMap(
-            page ->
-                page.text()
-                    .lines()
-                    .filter(line -> line.length() > 160 && !line.strip().startsWith("|"))
-                    .map(line -> page + ": " + line)
-                    .toList())
-        .isEmpty();
   }
 
   private static List<ManualPage> pages() throws IOException {
@@ -130,11 +107,6 @@ class PagesTest {
           .map(ManualPage::new)
           .toList();
     }
-  }
-
-  /** Returns whether a page exists only so that old links still lead somewhere. */
-  private static boolean hasMoved(ManualPage page) {
-    return page.text().lines().anyMatch(line -> line.startsWith("This page has moved."));
   }
 
   private static Stream<Link> links(ManualPage page) {

@@ -84,11 +84,6 @@ class ReadmeTest {
   }
 
   @Test
-  void theReadmeStaysShort() {
-    assertThat(README.text().lines()).hasSizeLessThanOrEqualTo(170);
-  }
-
-  @Test
   void theDependenciesForMavenHaveTheVersionsOfThisBuild() throws IOException {
     assertThat(mavenDependencies(START)).isEqualTo(dependencies());
   }

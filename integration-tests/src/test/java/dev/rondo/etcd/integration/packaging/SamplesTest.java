@@ -44,7 +44,6 @@ class SamplesTest {
   private static final Set<String> WITHOUT_SAMPLE =
       Set.of(
           "corrupt-member.md",
-          "endpoints-tls-login.md",
           "log-warnings.md",
           "process-images.md",
           "rolling-restart.md");
