@@ -153,12 +153,6 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- For a released example; see ReleasedProgramsTest. -->
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-opentelemetry</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

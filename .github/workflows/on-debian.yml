@@ -16,7 +16,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 45 # with empty caches, etcd and the released versions are built first
+    timeout-minutes: 45 # with empty caches, etcd is built first
     container:
       # The scripts install Debian's packages. Tests create network namespaces, and wait for processes that init must reap.
       image: debian:12
@@ -31,7 +31,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # .ci/released builds earlier commits
+          fetch-depth: 0 # ReleasedProgramsTest reads the released commit
           persist-credentials: false
       - uses: actions/cache@v4
         with:

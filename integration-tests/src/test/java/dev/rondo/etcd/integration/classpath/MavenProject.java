@@ -76,20 +76,23 @@ public record MavenProject(String management, String dependencies) {
 
   /** Returns the jars that Maven selects. */
   public List<File> classPath() throws IOException, RepositoryException {
+    return classPathOf(
+        """
+        <project>
+          <modelVersion>4.0.0</modelVersion>
+          <groupId>example</groupId><artifactId>application</artifactId><version>1</version>
+          %s
+          <dependencies>%s</dependencies>
+        </project>
+        """
+            .formatted(management, dependencies));
+  }
+
+  /** Returns the jars that Maven selects for the text of any POM. */
+  public static List<File> classPathOf(String text) throws IOException, RepositoryException {
     Path pom = Files.createTempFile("pom", ".xml");
     try (ClassPaths classPaths = new ClassPaths()) {
-      Files.writeString(
-          pom,
-          """
-          <project>
-            <modelVersion>4.0.0</modelVersion>
-            <groupId>example</groupId><artifactId>application</artifactId><version>1</version>
-            %s
-            <dependencies>%s</dependencies>
-          </project>
-          """
-              .formatted(management, dependencies));
-      return classPaths.ofProject(pom);
+      return classPaths.ofProject(Files.writeString(pom, text));
     } finally {
       Files.delete(pom);
     }

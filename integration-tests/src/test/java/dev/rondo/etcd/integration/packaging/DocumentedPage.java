@@ -34,9 +34,9 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
       Pattern.compile("<pre>\\{@code\\R(.*?)\\R *\\* *}</pre>", Pattern.DOTALL);
   private static final Pattern ADDRESS = Pattern.compile("\"http://10\\.0\\.0\\.(\\d):2379\"");
 
-  /** Returns the pages of the manual, and the Javadoc. */
-  static List<DocumentedPage> all() throws IOException {
-    return Stream.concat(manual().stream(), Stream.of(javadoc())).toList();
+  /** Returns the pages of the manual, and the Javadoc, of the project in {@code root}. */
+  static List<DocumentedPage> all(Path root) throws IOException {
+    return Stream.concat(manualIn(root).stream(), Stream.of(javadoc(root))).toList();
   }
 
   /** Returns whether {@link #manual} includes the page at this absolute path. */
@@ -46,9 +46,13 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
   }
 
   static List<DocumentedPage> manual() throws IOException {
+    return manualIn(ROOT);
+  }
+
+  private static List<DocumentedPage> manualIn(Path root) throws IOException {
     List<DocumentedPage> pages = new ArrayList<>();
     for (String path : MANUAL) {
-      for (Path file : files(ROOT.resolve(path), ".md")) {
+      for (Path file : files(root.resolve(path), ".md")) {
         String text = Files.readString(file);
         String imports = IMPORTS.matcher(text).results().map(m -> m.group(1)).collect(joining());
         pages.add(
@@ -61,9 +65,9 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
     return pages;
   }
 
-  private static DocumentedPage javadoc() throws IOException {
+  private static DocumentedPage javadoc(Path root) throws IOException {
     List<Path> modules;
-    try (Stream<Path> all = Files.list(ROOT)) {
+    try (Stream<Path> all = Files.list(root)) {
       modules = all.filter(each -> isClientModule(each.getFileName())).sorted().toList();
     }
     List<DocumentedExample> examples = new ArrayList<>();
@@ -83,7 +87,7 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
     return name.toString().matches("client(-(?!testing|shaded|wire).*)?");
   }
 
-  private static List<Path> files(Path path, String ending) throws IOException {
+  static List<Path> files(Path path, String ending) throws IOException {
     try (Stream<Path> files = Files.walk(path)) {
       return files.filter(each -> each.toString().endsWith(ending)).sorted().toList();
     }

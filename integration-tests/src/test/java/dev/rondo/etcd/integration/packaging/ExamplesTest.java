@@ -40,8 +40,7 @@ class ExamplesTest {
     }
   }
 
-  private static ProgramResult run(
-      List<DocumentedPage> pages, Path folder, CompanionCluster cluster) {
+  static ProgramResult run(List<DocumentedPage> pages, Path folder, CompanionCluster cluster) {
     List<String> arguments =
         new ArrayList<>(
             List.of(

@@ -103,7 +103,7 @@ class LoopingExamplesTest {
   @BeforeAll
   static void compile(@TempDir Path folder) throws Exception {
     List<DocumentedPage> pages =
-        DocumentedPage.all().stream().map(LoopingExamplesTest::loopsOf).toList();
+        DocumentedPage.all(Path.of("..")).stream().map(LoopingExamplesTest::loopsOf).toList();
     DocumentedPage.compile(pages, folder, List.of());
     for (DocumentedPage page : pages) {
       byte[] code =

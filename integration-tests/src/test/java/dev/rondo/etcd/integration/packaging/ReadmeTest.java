@@ -50,27 +50,30 @@ class ReadmeTest {
   @Test
   void theExampleOfTheReadmeReadsItsGuardedWriteFromTheCache(@TempDir Path folder)
       throws Exception {
+    ProgramResult result = runExample(README, folder);
+
+    assertThat(result.output().lines()).as("the output of %s", README).containsExactly("paid");
+    assertThat(result.code()).isZero();
+  }
+
+  static ProgramResult runExample(ManualPage readme, Path folder) throws Exception {
     try (CompanionCluster cluster = CompanionCluster.builder().members(3).start()) {
       Iterator<String> endpoints = cluster.endpoints().iterator();
       String example =
           LOCAL_URL
-              .matcher(README.block("java", "Etcd.builder()"))
+              .matcher(readme.block("java", "Etcd.builder()"))
               .replaceAll(url -> endpoints.next());
       assertThat(endpoints).isExhausted();
       Files.writeString(
           folder.resolve("Example.java"),
           "%s class Example { public static void main(String[] arguments) { %s } }"
-              .formatted(README.block("java", "import "), example));
-
-      ProgramResult result = run("Example.java", folder);
-
-      assertThat(result.output().lines()).as("the output of %s", README).containsExactly("paid");
-      assertThat(result.code()).isZero();
+              .formatted(readme.block("java", "import "), example));
+      return run("Example.java", folder);
     }
   }
 
   /** Runs a source file with the jars of the README's demo, which has the same dependencies. */
-  private static ProgramResult run(String sourceFile, Path folder) throws Exception {
+  static ProgramResult run(String sourceFile, Path folder) throws Exception {
     String jars = QuickStartJvm.modules().toAbsolutePath() + "/*";
     return JavaProgram.run(
         JavaProgram.LIMIT,

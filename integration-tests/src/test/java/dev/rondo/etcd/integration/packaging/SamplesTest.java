@@ -25,12 +25,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @CiOnly
 class SamplesTest {
   private static final String PAGES = "dev.rondo.etcd.integration.packaging.DocumentedPage#manual";
-  private static final Path GUIDE = Path.of("../docs/guide");
+  private static final Path ROOT = Path.of("..");
+  private static final Path GUIDE = ROOT.resolve("docs/guide");
 
   /** Has libraries that this module lacks. {@code ObservabilityTest} runs it. */
-  private static final Path INSTRUMENTS =
-      Path.of("../examples/observability/src/main/java")
-          .resolve("dev/rondo/etcd/examples/observability/Instruments.java");
+  private static final String INSTRUMENTS_FILE =
+      "examples/observability/src/main/java/dev/rondo/etcd/examples/observability/Instruments.java";
+
+  private static final Path INSTRUMENTS = ROOT.resolve(INSTRUMENTS_FILE);
 
   /** The sources that run the examples that need a setup of their own. */
   private static final List<Path> RUN_ELSEWHERE =
@@ -42,14 +44,10 @@ class SamplesTest {
 
   /** The pages of the guide that have no Java sample. */
   private static final Set<String> WITHOUT_SAMPLE =
-      Set.of(
-          "corrupt-member.md",
-          "log-warnings.md",
-          "process-images.md",
-          "rolling-restart.md");
+      Set.of("corrupt-member.md", "log-warnings.md", "process-images.md", "rolling-restart.md");
 
   /** The samples are not run here, so nothing needs to listen at these endpoints. */
-  private static final List<String> ENDPOINTS =
+  static final List<String> ENDPOINTS =
       List.of("http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3");
 
   @ParameterizedTest
@@ -60,10 +58,14 @@ class SamplesTest {
     assertThat(folder.resolve(page.className().replace('.', '/') + ".class")).exists();
   }
 
-  /** Returns the pages and the Javadoc, without the samples whose libraries this module lacks. */
   static List<DocumentedPage> compiledPages() throws IOException {
-    String instruments = Files.readString(INSTRUMENTS);
-    return DocumentedPage.all().stream()
+    return compiledPagesIn(ROOT);
+  }
+
+  /** Returns the pages and the Javadoc, without the samples whose libraries this module lacks. */
+  static List<DocumentedPage> compiledPagesIn(Path root) throws IOException {
+    String instruments = Files.readString(root.resolve(INSTRUMENTS_FILE));
+    return DocumentedPage.all(root).stream()
         .map(page -> page.only(example -> !example.isPartOf(instruments)))
         .toList();
   }

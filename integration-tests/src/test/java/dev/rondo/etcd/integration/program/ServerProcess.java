@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The companion's program in a process of its own, on free loopback ports unless a flag says
  * otherwise.
  */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
   static final Path LAUNCHER =
       Path.of("../companion-program/target/rondo-companion-server").toAbsolutePath();
   static final Path JAR = LAUNCHER.resolveSibling("rondo-companion-server.jar");
@@ -37,7 +37,7 @@ final class ServerProcess implements AutoCloseable {
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
-  static ServerProcess start(String... flags) throws IOException {
+  public static ServerProcess start(String... flags) throws IOException {
     return new ServerProcess(java(JAR), flags);
   }
 
@@ -49,7 +49,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Waits for the banner, and returns one of its rows. */
-  String banner(String row) throws IOException {
+  public String banner(String row) throws IOException {
     await().atMost(LONG_WAIT).until(() -> !isAlive() || output().contains(READY));
     assertThat(output()).contains(READY);
     return output().replaceFirst("(?s).*?\n  " + row + " +(\\V*).*", "$1");

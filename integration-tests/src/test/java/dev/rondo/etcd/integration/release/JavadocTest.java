@@ -2,7 +2,6 @@ package dev.rondo.etcd.integration.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.compatibility.PublicClasses;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ class JavadocTest {
 
     assertThat(Files.readAllLines(folder.resolve("target/reports/apidocs/element-list")))
         .containsExactlyInAnyOrderElementsOf(
-            PublicClasses.packages(folder).stream()
+            PublicPackages.of(folder).stream()
                 .filter(name -> !name.startsWith("io.etcd.jetcd.api")) // generated messages
                 .toList());
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.rondo.etcd.integration.compatibility.PublicClasses;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
@@ -264,7 +263,7 @@ class ReleaseTest {
   }
 
   private static List<String> jars() {
-    List<String> listed = PublicClasses.artifacts(uploaded.text(file("rondo-bom", ".pom")));
+    List<String> listed = PublicPackages.artifacts(uploaded.text(file("rondo-bom", ".pom")));
     return Stream.concat(listed.stream(), Stream.of(PROGRAM)).toList();
   }
 

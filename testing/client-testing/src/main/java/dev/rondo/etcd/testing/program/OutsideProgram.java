@@ -23,6 +23,7 @@ public enum OutsideProgram {
   DNSMASQ("Debian: dnsmasq-base"),
   ETCD("Debian: etcd-server; or -Detcd.bin=/path/to/etcd"),
   ETCDCTL("Debian: etcd-client"),
+  GIT("Debian: git"),
   GO("https://go.dev/dl"),
   GPG("Debian: gnupg"),
   GRADLE("8.2 or newer"),

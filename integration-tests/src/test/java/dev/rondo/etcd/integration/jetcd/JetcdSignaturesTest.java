@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.compatibility;
+package dev.rondo.etcd.integration.jetcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
