@@ -21,7 +21,6 @@
     <module>rondo-and-stub</module>
     <module>shaded-grpc</module>
     <module>companion</module>
-    <module>cache</module>
     <module>peers</module>
     <module>failover</module>
   </modules>

@@ -12,13 +12,17 @@
 
   <artifactId>rondo-benchmarks-companion</artifactId>
   <name>Rondo benchmarks: companion</name>
-  <description>The companion server beside etcd itself.</description>
+  <description>The benchmarks that need the companion server: the server beside etcd, its console, and reads of a cache.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-benchmarks-harness</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-client</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
