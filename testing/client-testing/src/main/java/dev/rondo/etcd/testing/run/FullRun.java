@@ -74,4 +74,11 @@ public final class FullRun {
   @Target({ElementType.TYPE, ElementType.METHOD})
   @Retention(RetentionPolicy.RUNTIME)
   public @interface OnCall {}
+
+  /** Tests that start whole applications or builds, or that take minutes. */
+  @Tag("full")
+  @Tag("programs")
+  @Target({ElementType.TYPE, ElementType.METHOD})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface BeforeRelease {}
 }
