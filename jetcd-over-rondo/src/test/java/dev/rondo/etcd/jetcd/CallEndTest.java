@@ -108,7 +108,7 @@ class CallEndTest {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   void aWriteAtASilentMemberEndsAfterTheKeepaliveTimes() {
     Client client =
         member.connect(
@@ -173,7 +173,7 @@ class CallEndTest {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   void unusedConnectionsAreProbedAfterTheKeepaliveTime() {
     member.connect(builder -> builder.keepaliveTime(Duration.ofSeconds(10)));
     server.awaitReceived(MaintenanceGrpc.getStatusMethod(), 2); // those of a new connection

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * step is left running, an undelivered result is released, and observers are notified of the end
  * exactly once.
  */
-@FullRun.ModelChecking
+@FullRun.Heavy
 public class OperationFutureRacesTest {
   private final EtcdException closed =
       EtcdException.of(Code.CANCELLED, WriteOutcome.NOT_APPLIED, "lock", "closed", null);

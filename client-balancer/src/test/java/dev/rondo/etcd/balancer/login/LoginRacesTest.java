@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Tests races in {@link Login}: concurrent calls share one login, no call waits forever, and no
  * token is kept after the close.
  */
-@FullRun.ModelChecking
+@FullRun.Heavy
 public class LoginRacesTest {
   private final EtcdException wrongPassword =
       EtcdException.of(Code.AUTH_FAILED, WriteOutcome.NOT_APPLIED, "login", "refused", null);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Lincheck runs random operations concurrently, and checks that a single thread could have produced
  * the same results.
  */
-@FullRun.ModelChecking
+@FullRun.Heavy
 @Param(name = "attempt", gen = IntGen.class, conf = "0:2")
 public class StreamPermitsRacesTest {
   private static final List<CallAttempt> ATTEMPTS =

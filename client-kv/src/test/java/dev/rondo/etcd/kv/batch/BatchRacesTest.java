@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * Tests races in which callers cancel while a batch of two puts is being sent. Each call must
  * finish exactly once, and report an outcome that matches what was applied.
  */
-@FullRun.ModelChecking
+@FullRun.Heavy
 public class BatchRacesTest {
   private static final ResponseOp PUT_DONE =
       ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()).build();

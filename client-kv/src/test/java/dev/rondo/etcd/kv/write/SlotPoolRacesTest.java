@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Tests races in a pool that has one free slot left. No slot may be given to two writes, and no
  * slot may be lost.
  */
-@FullRun.ModelChecking
+@FullRun.Heavy
 public class SlotPoolRacesTest {
   private final SlotPool pool = SlotPool.of(new InlineCalls());
   private final List<WriteSlot> held = new ArrayList<>();

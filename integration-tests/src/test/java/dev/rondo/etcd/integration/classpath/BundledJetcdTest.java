@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests class paths on which jetcd is inside another jar, where no exclusion of it helps. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class BundledJetcdTest {
   private static final String ON_RONDO = ClientProgram.LAST_WORDS + " with dev.rondo.";
   private static final String ON_JETCD = ClientProgram.LAST_WORDS + " with io.etcd.";

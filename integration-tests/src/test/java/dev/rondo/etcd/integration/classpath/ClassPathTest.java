@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * libraries. {@code docs/guide/troubleshooting.md} names the same ones.
  */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ClassPathTest {
   /** The applications of every run. The others run only in full length. */
   private static final Set<HostApplication> ALWAYS =

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the companion beside the logging backends and the unfit libraries of applications. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class CompanionLibrariesTest {
   /** A backend of SLF4J, with a configuration that logs everything from INFO up. */
   private enum LogBackend {

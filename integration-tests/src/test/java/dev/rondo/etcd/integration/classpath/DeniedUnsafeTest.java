@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a JVM that denies the use of {@code sun.misc.Unsafe}, and that the advice helps. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class DeniedUnsafeTest {
   private static final String OPTION = "--sun-misc-unsafe-memory-access=";
   private static final String FAILURE = "connect: a library needs sun.misc.Unsafe";

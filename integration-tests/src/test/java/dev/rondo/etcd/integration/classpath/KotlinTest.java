@@ -44,7 +44,7 @@ class KotlinTest {
   }
 
   @Test
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void aCancelledCoroutineLeaksALockUnlessItUsesAwaitAndUse() throws Exception {
     assertThat(program.run("CancellationsKt"))
         .containsSubsequence(
@@ -57,7 +57,7 @@ class KotlinTest {
   }
 
   @Test
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void theDocumentedKotlinProgramRuns() throws Exception {
     assertThat(program.run("ShopKt"))
         .containsSubsequence(

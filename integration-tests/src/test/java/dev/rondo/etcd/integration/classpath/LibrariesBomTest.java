@@ -25,7 +25,7 @@ class LibrariesBomTest {
   }
 
   @Test
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void theBomChangesNoVersionsInAnApplicationWithoutOtherLibraries() throws Exception {
     MavenProject project = MavenProject.of(List.of());
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what an application with old libraries is told, and that the advice helps. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class OldLibrariesTest {
   /** Names gRPC 1.47, Netty 4.1.78 and protobuf 3.19 nearer than Rondo names its own. */
   private static final MavenProject OLD = MavenProject.of(List.of("io.vertx:vertx-grpc:4.3.2"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the application of the page about Spring Boot on a version that is too old. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class SpringBoot3Test {
   private static final String BOOT = "3.5.16";
   private static final String PASSWORD = "open-sesame";

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Makes projects of nothing but the snippets of the pages about Spring Boot, and runs them. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class SpringBootPageTest {
   private static final String MORE_FOR_TESTS =
       """

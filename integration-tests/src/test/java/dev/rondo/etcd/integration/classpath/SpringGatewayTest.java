@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the Spring Cloud Gateway of the page about Spring Cloud, in front of real services. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class SpringGatewayTest {
   private static final ManualPage PAGE =
       new ManualPage(Path.of("../docs/integrations/spring-cloud.md"));

@@ -98,7 +98,7 @@ class WarTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @CsvSource({"OLDEST, rondo-client", "NEWEST, rondo-client", "NOTHING_ELSE, rondo-client-shaded"})
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void aPlainWarWithTlsLeaksNoClassLoader(HostApplication host, String client) throws Exception {
     try (Certificates certificates = Certificates.create();
         EtcdCluster secure = EtcdBackend.companion().cluster().tls(certificates).start()) {
@@ -122,7 +122,7 @@ class WarTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @CsvSource({"NEWEST, " + FLAG, "OLDEST, -Dshop.needsNoFlag"})
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void anApplicationThatHasUsedNettyFirstLeaksNothingWithTheFlagOrAnOldNetty(
       HostApplication host, String flag) throws Exception {
     Path war = plainWar(host, "rondo-client");
@@ -137,7 +137,7 @@ class WarTest {
     SpringBootProject.NEWEST + ", true, false",
     SpringBootProject.NEWEST + ", true, true"
   })
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void aWarWithTheStarterLeaksNoClassLoader(String boot, boolean imports, boolean hasCloud)
       throws Exception {
     try (Etcd etcd = Etcd.builder().endpoints(CLUSTER.endpoints()).build()) {

@@ -44,21 +44,21 @@ class QuorumTest {
     checkAsEveryUser(backend, FROZEN);
   }
 
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   @ParameterizedTest
   @MethodSource(ETCDS)
   void checkQuorumDetectsAnIsolatedMajorityForEveryUser(EtcdBackend backend) {
     checkAsEveryUser(backend, ISOLATED);
   }
 
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   @ParameterizedTest
   @MethodSource(ETCDS)
   void checkQuorumDetectsAKilledMajorityForEveryUser(EtcdBackend backend) {
     checkAsEveryUser(backend, KILLED);
   }
 
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   @ParameterizedTest
   @MethodSource(ETCDS)
   void checkQuorumDetectsAFrozenMajorityWithCertificateAuthentication(EtcdBackend backend) {
@@ -76,7 +76,7 @@ class QuorumTest {
     }
   }
 
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   @ParameterizedTest
   @MethodSource(ETCDS)
   void checkQuorumSucceedsWithOneFrozenOrIsolatedFollower(EtcdBackend backend) {

@@ -37,7 +37,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Uses the console's page in a real browser. The guide's pictures are those of a long run. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ConsolePageTest {
   private static final Path PICTURES = Path.of("target", "console-pictures");
   private static final String TOKEN = "test-token";

@@ -50,7 +50,7 @@ class StoppingProgramTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("table")
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void theJvmExitsAndItsKeyIsRemoved(KeyHolder holder, ProgramStop stop)
       throws IOException, InterruptedException {
     String name = given.newPrefix() + "held";
@@ -88,7 +88,7 @@ class StoppingProgramTest {
   }
 
   @Test
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void aLeaderThatHasCalledExitResignsEvenIfAHookKeepsItsJvmAlive() throws Exception {
     List<String> arguments = List.of(endpoint(), given.newPrefix() + "election");
 

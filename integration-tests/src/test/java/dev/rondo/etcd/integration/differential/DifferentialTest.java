@@ -26,8 +26,7 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
  * difference are tests in {@link NamedProgramsTest}.
  */
 @AddLifecycleHook(DifferentialTest.SkippedWithoutEtcd.class)
-@Tag("full") // jqwik does not read the marks of FullRun
-@Tag("scenarios")
+@Tag("scenarios") // jqwik does not read the annotations of FullRun
 class DifferentialTest {
   private static final String SEED = "42";
   private static final Contest ALONE = new Contest(1);

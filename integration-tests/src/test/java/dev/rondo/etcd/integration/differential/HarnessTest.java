@@ -29,8 +29,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
 /** Tests that the comparison finds a deviation of one of two equal clusters. */
-@Tag("full") // jqwik does not read the marks of FullRun
-@Tag("heavy")
+@Tag("heavy") // jqwik does not read the annotations of FullRun
 class HarnessTest {
   private static final int STEPS = 200;
 

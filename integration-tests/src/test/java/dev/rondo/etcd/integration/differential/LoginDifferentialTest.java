@@ -24,8 +24,7 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
  * whose rules it follows.
  */
 @AddLifecycleHook(LoginDifferentialTest.SkippedWithoutEtcd35.class)
-@Tag("full") // jqwik does not read the marks of FullRun
-@Tag("scenarios")
+@Tag("scenarios") // jqwik does not read the annotations of FullRun
 class LoginDifferentialTest {
   private static final Contest ALONE = new Contest(1, LoginDifferentialTest::etcds);
   private static final Contest TOGETHER = new Contest(3, LoginDifferentialTest::etcds);

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.Parameter;
  */
 @WithFaultRig
 @Timeout(300)
-@FullRun.Lengthy
+@FullRun.BeforeRelease
 class NoisyNeighboursUnderFaultsTest {
   private static final Duration TTL = ofSeconds(20);
   private static final Duration LONG_WAIT = ofSeconds(40);

@@ -419,7 +419,7 @@ class TlsTest {
   }
 
   @Test
-  @FullRun.Programs
+  @FullRun.BeforeRelease
   void httpsWithoutTlsSettingsUsesTheJvmTrustStore(@TempDir Path folder) throws Exception {
     Path store = folder.resolve("trust.p12");
     KeyStore trust = KeyStore.getInstance("PKCS12");

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs programs that were compiled against jetcd on its jars and on ours. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class JetcdBehaviourTest {
   private static final Path RESOURCES = Path.of("src/test/resources/jetcd");
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code jetcd-over-rondo} has the public classes of jetcd, and is not larger. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class JetcdSignaturesTest {
   @ParameterizedTest
   @ValueSource(strings = {JetcdJars.VERSION, "0.7.7"})

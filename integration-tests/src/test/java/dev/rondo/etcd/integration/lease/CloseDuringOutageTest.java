@@ -91,7 +91,7 @@ class CloseDuringOutageTest {
   }
 
   @Test
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   void closesPromptlyWhileTheNetworkDropsAllTraffic() {
     closesInTime("dropped", proxy::blackhole);
   }

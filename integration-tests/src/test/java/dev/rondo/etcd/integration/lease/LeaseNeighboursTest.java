@@ -25,6 +25,7 @@ import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import java.time.Duration;
@@ -170,7 +171,8 @@ class LeaseNeighboursTest {
   }
 
   /** The proxy's delay leaves a lease of 3 s only 250 ms before it is at risk. */
-  @FullRun.Figures
+  @FullRun.Heavy
+  @Measured
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void noLeaseIsAtRiskThroughTheGrpcProxyDespiteItsDelayedResponses(EtcdBackend backend) {

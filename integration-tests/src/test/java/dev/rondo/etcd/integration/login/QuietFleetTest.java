@@ -150,7 +150,7 @@ class QuietFleetTest {
   }
 
   @Test
-  @FullRun.Lengthy
+  @FullRun.BeforeRelease
   void hedgedReadsDoNotCountAsFailedRequestsInEtcdMetrics() {
     try (EtcdCluster cluster = EtcdBackend.ofVersion("3.5").cluster().members(3).start();
         Etcd etcd =

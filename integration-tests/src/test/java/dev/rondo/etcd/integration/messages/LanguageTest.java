@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the advice in messages on a machine whose C library speaks German. */
 @Timeout(120)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class LanguageTest {
   private static final String GERMAN = "de_DE.UTF-8";
 

@@ -44,7 +44,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 /** Tests the JUnit extension as {@code docs/guide/testing.md} describes it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(60)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class CompanionExtensionTest {
   @RegisterExtension static final CompanionExtension etcd = CompanionExtension.members(3);
 

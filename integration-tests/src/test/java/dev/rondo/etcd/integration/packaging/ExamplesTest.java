@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the examples of the manual and the Javadoc twice, in two processes at the same time: what an
  * example leaves behind must not stop the next one.
  */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ExamplesTest {
   @Test
   void allCanBeRunTwiceAndInTwoProcesses(@TempDir Path folder) throws Exception {

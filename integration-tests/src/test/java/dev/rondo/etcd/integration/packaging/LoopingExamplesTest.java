@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * examples/leader}, while etcd's leader is killed, and while the next one is frozen.
  */
 @Timeout(240)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class LoopingExamplesTest {
   /** A loop that has its condition at the end pages through a range, and so is not endless. */
   private static final Pattern ENDLESS = Pattern.compile("(?<!} )while \\(|leadRepeatedly");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the quick start with all modules on the module path, and nothing on the class path. */
 @Timeout(120)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ModulePathTest {
   @Test
   void theQuickStartRunsOnTheModulePath() throws Exception {

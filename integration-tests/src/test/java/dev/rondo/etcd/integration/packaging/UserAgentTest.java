@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the user agent that a server receives. {@code ClassPathTest} has the shaded client. */
 @Timeout(120)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class UserAgentTest {
   @Test
   void beginsWithRondoAndItsVersion() throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the verdicts and exit codes of the program's drill. */
 @Timeout(400)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class DrillTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs etcdctl, curl and a Python client against the program. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ProgramClientsTest {
   private static final String PYTHON = "/usr/bin/python3";
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Uses the console of the program from other languages, as the guide shows it. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ProgramConsoleTest {
   @Test
   void theExampleInPythonKillsTheLeaderWithTheTokenOfTheBanner() throws IOException {

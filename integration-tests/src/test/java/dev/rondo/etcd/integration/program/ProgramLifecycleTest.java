@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the program starts, refuses to start, and ends. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ProgramLifecycleTest {
   @TempDir private Path folder;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the program with what is written for etcd. */
 @Timeout(300)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ProgramSetUpTest {
   @TempDir private Path folder;
 

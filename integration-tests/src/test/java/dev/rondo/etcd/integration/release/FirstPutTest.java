@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass(name = "{0}")
 @EnumSource(FirstPutTest.RondoFrom.class)
-@FullRun.Release
+@FullRun.BeforeRelease
 class FirstPutTest {
   enum RondoFrom {
     CLONE,

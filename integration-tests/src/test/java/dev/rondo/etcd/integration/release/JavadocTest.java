@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the Javadoc of all released modules, as the README says. */
-@FullRun.Release
+@FullRun.BeforeRelease
 class JavadocTest {
   @Test
   void documentsExactlyThePublicPackages(@TempDir Path folder) throws Exception {

@@ -32,7 +32,7 @@ import org.w3c.dom.Document;
  * Releases the last commit twice, and checks the bundle by the requirements of Maven Central:
  * https://central.sonatype.org/publish/requirements/
  */
-@FullRun.Release
+@FullRun.BeforeRelease
 class ReleaseTest {
   private static final List<String> BOMS = List.of("rondo-bom", "rondo-libraries-bom");
   private static final String GROUP = "dev.rondo";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * for every run. Unit tests of the watcher cover the same with fake time.
  */
 @Timeout(300)
-@FullRun.Lengthy
+@FullRun.BeforeRelease
 class WatchRefreshTest {
   private static final Duration A_MINUTE_AND_MORE = Duration.ofSeconds(90);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests both directions against a program that uses etcd's own Go packages, on real etcd. */
 @Slow
 @Timeout(600)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class GoNamingTest {
   /** Has the versions of the newest etcd's modules. */
   private static final String GO_MODULE = "../../.ci/etcd";

@@ -21,7 +21,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 import org.springframework.context.aot.AbstractAotProcessor;
 
 /** Runs an application that was processed ahead of time, with other settings than the build had. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 class AheadOfTimeTest {
   @RegisterExtension static final SharedStore store = new SharedStore();
 

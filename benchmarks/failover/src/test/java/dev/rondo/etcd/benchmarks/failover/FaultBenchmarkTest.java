@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the benchmark still works under each of its names. It checks no times. */
 @Timeout(180)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class FaultBenchmarkTest {
   private static final String BRIEF =
       "--rounds=1 --warm-up-seconds=1 --before-seconds=1 --fault-seconds=2 --after-seconds=1";

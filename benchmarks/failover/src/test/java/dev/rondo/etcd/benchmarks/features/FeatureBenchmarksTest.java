@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that these benchmarks still work. It checks no times. */
 @Timeout(120)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class FeatureBenchmarksTest {
   private static final Path BENCHMARKS = Path.of("..");
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(300)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class RoutineBenchmarkTest {
   @Test
   void measuresRondoAndJetcdDuringARollingRestart() throws Exception {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(300)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ShortFaultBenchmarkTest {
   @Test
   void measuresRondoAndJetcdDuringAnOutageAndAGracefulStop() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(120)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 @EnabledOnOs(OS.LINUX)
 class StartBenchmarkTest {
   @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Tests that the benchmark still works. It checks no times. A wrong number of keys fails a run. */
 @Timeout(240)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ReadsBenchmarkTest {
   private static String run(String... options) throws Exception {
     List<String> brief =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(120)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ThroughputBenchmarkTest {
   @Test
   void measuresPutsAndGets() throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the benchmark still works. It checks no speed. */
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class BenchmarkTest {
   @Test
   void measuresRondoAndTheStubInEveryWayOfCalling() throws Exception {

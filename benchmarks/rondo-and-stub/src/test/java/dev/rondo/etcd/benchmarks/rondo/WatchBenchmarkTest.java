@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the watch benchmark still works. It checks no speed. */
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class WatchBenchmarkTest {
   @Test
   void measuresRondoAndTheStub() throws Exception {

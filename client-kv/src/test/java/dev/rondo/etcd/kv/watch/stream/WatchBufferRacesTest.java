@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Tests races on a watch buffer. Events must arrive exactly once and in order, and a watch that has
  * found the buffer full must be notified when there is room again.
  */
-@FullRun.ModelChecking
+@FullRun.Heavy
 public class WatchBufferRacesTest {
   private static final WatchEvent FIRST = event(1);
   private static final WatchEvent SECOND = event(2);

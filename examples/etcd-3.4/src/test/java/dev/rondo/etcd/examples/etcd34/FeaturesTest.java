@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the programs briefly, and checks that each feature makes the difference that it is for. */
 @Timeout(120)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class FeaturesTest {
   @Test
   void writesDoNotWaitForReads() {

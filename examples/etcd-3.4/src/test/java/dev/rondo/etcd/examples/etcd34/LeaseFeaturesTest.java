@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the programs about leases, which mostly wait, beside those of {@link FeaturesTest}. */
 @Timeout(120)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class LeaseFeaturesTest {
   /** Times are in whole seconds, and nobody counts down while there is no leader. */
   private static final long TOLERANCE_SECONDS = 2;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests what the example prints. */
 @Timeout(120)
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ObservabilityTest {
   private static String output() throws Exception {
     PrintStream console = System.out;

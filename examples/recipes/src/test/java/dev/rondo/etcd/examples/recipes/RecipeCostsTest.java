@@ -13,6 +13,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,8 @@ class RecipeCostsTest {
   /** How often workers reach for the same job depends on their timing. */
   @ParameterizedTest
   @ValueSource(ints = {4, 16})
-  @FullRun.Figures
+  @FullRun.Heavy
+  @Measured
   void workersThatCompeteForABacklogHaveAboutTheDocumentedCost(int workers) throws Exception {
     long cost = costInABacklog(workers, 300);
 
@@ -99,7 +101,8 @@ class RecipeCostsTest {
 
   /** Each job lasts for twenty polls of the others, and two of them may reach for it at once. */
   @Test
-  @FullRun.Figures
+  @FullRun.Heavy
+  @Measured
   void pollingWorkersHaveAboutTheDocumentedCost() {
     var polls = new Semaphore(0);
     WorkQueue.Handler slow =

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * under each fault, and the outage lasts a minute.
  */
 @Slow
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ServiceRestartTest {
   private static final boolean IS_LONG = Lengths.areFull();
   private static final Duration TTL = ofSeconds(10);

@@ -22,7 +22,7 @@ import org.springframework.test.web.servlet.client.RestTestClient;
       "logging.level.root=warn"
     })
 @WithEtcd(keys = "config/shop/limits.max-items=5")
-@FullRun.Programs
+@FullRun.BeforeRelease
 class ShopApplicationTest {
   @Autowired private Etcd etcd;
   @LocalServerPort private int port;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * docs/coming-from-jetcd.md}, which has a table of them.
  */
 @Timeout(900)
-@FullRun.Programs
+@FullRun.BeforeRelease
 class PublishedLibrariesTest {
   /** Longer than Rondo's default timeout, and shorter than the leases of the libraries. */
   private static final Duration STALL = Duration.ofSeconds(12);

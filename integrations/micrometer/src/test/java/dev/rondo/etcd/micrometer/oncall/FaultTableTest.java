@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests on real etcd that the log and the alerts of a service name each fault, and its member. */
 @Slow
-@FullRun.OnCall
+@FullRun.BeforeRelease
 class FaultTableTest {
   private static final String NOT_CONNECTED = "RondoMemberUnsound.*ID.*NOT_CONNECTED";
 

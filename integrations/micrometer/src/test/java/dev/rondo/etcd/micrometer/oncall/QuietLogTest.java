@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests on real etcd that the log stays quiet while no member is at fault. */
 @Slow
-@FullRun.OnCall
+@FullRun.BeforeRelease
 class QuietLogTest {
   @TempDir Path folder;
 

@@ -22,7 +22,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.leader.Context;
 
 /** Stops the JVM of a leading application in each way. */
-@FullRun.Programs
+@FullRun.BeforeRelease
 @Timeout(180)
 class StoppingApplicationTest {
   @ParameterizedTest
