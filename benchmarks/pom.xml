@@ -33,9 +33,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- All tests here are slow, without saying so. -->
-    <quick.phase>none</quick.phase>
-    <smoke.phase>integration-test</smoke.phase>
-    <slow.tags>any() | none()</slow.tags>
+    <quick.tags>smoke</quick.tags>
   </properties>
 
   <build>

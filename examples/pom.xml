@@ -34,7 +34,7 @@
     <example.folder>lib</example.folder>
 
     <!-- All tests here are slow, without saying so. -->
-    <quick.phase>none</quick.phase>
+    <quick.tags>smoke</quick.tags>
   </properties>
 
   <build>

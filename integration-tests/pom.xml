@@ -20,11 +20,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <!-- All tests here are slow, without saying so. They mostly wait for elections and timeouts. -->
-    <quick.phase>none</quick.phase>
-    <smoke.phase>integration-test</smoke.phase>
-    <slow.forks>2</slow.forks>
-    <!-- So mvn test need not compile them. -->
-    <test-compile.phase>${slow.phase}</test-compile.phase>
+    <quick.tags>smoke</quick.tags>
+    <quick.forks>2</quick.forks>
+    <slow.forks>5</slow.forks>
   </properties>
 
   <dependencies>
@@ -159,16 +157,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <phase>${test-compile.phase}</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
@@ -214,11 +202,7 @@
           <name>rondo.tags</name>
         </property>
       </activation>
-      <properties>
-        <slow.forks>5</slow.forks>
-        <test-compile.phase>test-compile</test-compile.phase>
-      </properties>
-      <!-- Only for the order of the build: tests here read the starters and the examples. -->
+      <!-- Only for the order of the build: tests here read the jars of the integrations and the examples. -->
       <dependencies>
         <dependency>
           <groupId>dev.rondo</groupId>

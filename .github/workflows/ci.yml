@@ -13,8 +13,8 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  gate:
+  build:
     uses: ./.github/workflows/on-debian.yml
     with:
-      name: gate
+      name: build
       command: .ci/run

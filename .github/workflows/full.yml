@@ -1,4 +1,4 @@
-name: Long runs
+name: Long run
 
 on:
   schedule:

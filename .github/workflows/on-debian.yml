@@ -16,7 +16,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 45 # with empty caches, etcd is built first
+    timeout-minutes: ${{ inputs.name == 'build' && 45 || 300 }} # with empty caches, etcd is built first
     container:
       # The scripts install Debian's packages. Tests create network namespaces, and wait for processes that init must reap.
       image: debian:12
@@ -44,7 +44,7 @@ jobs:
         with:
           go-version-file: .ci/etcd/go.mod
           cache-dependency-path: .ci/etcd/go.sum
-      - if: inputs.name == 'first-put'
+      - if: inputs.name == 'before-release'
         uses: gradle/actions/setup-gradle@v4
         with:
           gradle-version: current

@@ -16,7 +16,6 @@
   <description>An annotation that gives a Spring Boot test an etcd-compatible cluster in its JVM.</description>
 
   <properties>
-    <smoke.phase>integration-test</smoke.phase>
     <slf4j.version>${spring-boot.slf4j.version}</slf4j.version>
     <tcnative.version>${spring-boot.tcnative.version}</tcnative.version>
   </properties>

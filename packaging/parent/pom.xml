@@ -86,29 +86,21 @@
     <!-- "package" in released modules without an API of their own: Maven Central wants a Javadoc jar for each. -->
     <javadoc-placeholder.phase>none</javadoc-placeholder.phase>
 
-    <!-- "integration-test" in modules with tests that are marked with @Smoke: mvn verify runs no other slow ones. -->
-    <smoke.phase>none</smoke.phase>
-    <slow.phase>${smoke.phase}</slow.phase>
+    <!-- Which tests run, as tag expressions of JUnit. A module in which all tests are slow sets quick.tags to "smoke". -->
+    <quick.tags>smoke | !slow</quick.tags>
+    <without.long.run>!scenarios &amp; !heavy &amp; !before-release</without.long.run>
+    <rondo.tags>(${quick.tags}) &amp; !ci &amp; ${without.long.run}</rondo.tags>
 
-    <!-- Which tests run, as a tag expression of JUnit: not those that are marked with @FullRun or @CiOnly. -->
-    <rondo.tags>!full &amp; !ci</rondo.tags>
-
-    <!-- With "none" and "any() | none()", the quick tests share the JVMs of the slow ones. -->
-    <quick.phase>test</quick.phase>
-    <slow.tags>smoke</slow.tags>
-
-    <!-- How many JVMs run the tests of a module. Each takes seconds to warm up, so only modules that others wait for, or large ones, set more. -->
+    <!-- How many JVMs run a module's tests in mvn verify, and in the longer builds. Each takes seconds to warm up, so only large modules set more. -->
     <quick.forks>1</quick.forks>
     <slow.forks>1</slow.forks>
+    <forkCount>${quick.forks}</forkCount>
 
     <!-- Whether tests that are marked CONCURRENT, because they only wait, do so beside the others of their class. -->
     <test.concurrent>false</test.concurrent>
 
     <!-- For the JVMs of tests, which end before the optimizing compiler or a concurrent collector pays off. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages} ${test.verifier} ${test.access}</test.jvm>
-    <!-- Verifying the bytecode of libraries costs each JVM a second. Profiles with other libraries do it, as do the programs that tests start. -->
-    <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
-    <test.pages/>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.access}</test.jvm>
     <test.access/>
     <!-- How many threads of an etcd run at once; 0 is Go's default. With one, a busy member takes half the CPU time. -->
     <test.etcd.threads>1</test.etcd.threads>
@@ -524,6 +516,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
+          <groups>${rondo.tags}</groups>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <printSummary>${test.summaries}</printSummary>
@@ -547,8 +540,6 @@
             <rondo.long>${rondo.long}</rondo.long>
             <rondo.quiet>${test.quiet}</rondo.quiet>
             <rondo.module>${project.artifactId}</rondo.module>
-            <!-- Netty passes each private key through a key store in memory, which the JDK encrypts with 10,000 rounds. -->
-            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             <!-- What tests log, in one place for all modules. -->
             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
             <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
@@ -559,27 +550,6 @@
             <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <phase>${quick.phase}</phase>
-            <configuration>
-              <groups>!slow &amp; (${rondo.tags})</groups>
-              <forkCount>${quick.forks}</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <id>slow</id>
-            <phase>${slow.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>(${slow.tags}) &amp; (${rondo.tags})</groups>
-              <forkCount>${slow.forks}</forkCount>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -629,32 +599,10 @@
 
   <profiles>
     <profile>
-      <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and all tests but those of the long runs. -->
+      <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and all tests but those of the long run. -->
       <id>ci</id>
       <properties>
-        <!-- Checks that look at every call, for what we do not use: Flogger, Joda, Truth, Mockito, JUnit 4, Android, Guice, GWT, RxJava, javac,
-             AutoValue, JNDI, Guava's futures and checks, and the annotations of Error Prone itself. -->
-        <errorprone.unused>
-          -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
-          -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerStringConcatenation:OFF
-          -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF
-          -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF
-          -Xep:ChainedAssertionLosesContext:OFF -Xep:MissingTestCall:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ShouldHaveEvenArgs:OFF
-          -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
-          -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF -Xep:MockIllegalThrows:OFF -Xep:MockitoUsage:OFF
-          -Xep:MockNotUsedInProduction:OFF
-          -Xep:AssertEqualsArgumentOrderChecker:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF
-          -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF
-          -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF
-          -Xep:WakelockReleasedDangerously:OFF
-          -Xep:GuiceNestedCombine:OFF -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF
-          -Xep:ASTHelpersSuggestions:OFF -Xep:MisformattedTestData:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF
-          -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:WithSignatureDiscouraged:OFF
-          -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:JUnit3TestNotRun:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:BanJNDI:OFF
-          -Xep:FutureTransformAsync:OFF -Xep:LenientFormatStringValidation:OFF -Xep:ExpensiveLenientFormatString:OFF
-          -Xep:CompileTimeConstant:OFF -Xep:ForOverride:OFF -Xep:GuardedBy:OFF -Xep:Immutable:OFF -Xep:RestrictedApi:OFF
-        </errorprone.unused>
-        <!-- For tests: the checks that find dead code, or a test that passes or fails by accident. .ci/lint makes all others too. -->
+        <!-- For tests: the checks that find dead code, or a test that passes or fails by accident. The others take minutes, so only .ci/lint applies them. -->
         <errorprone.tests>
           -XepDisableAllChecks
           -Xep:UnusedMethod:WARN -Xep:UnusedNestedClass:WARN -Xep:UnusedVariable:WARN -Xep:ModifiedButNotUsed:WARN -Xep:DeadException:WARN
@@ -664,10 +612,8 @@
           -Xep:NonAtomicVolatileUpdate:WARN -Xep:WaitNotInLoop:WARN -Xep:StreamResourceLeak:WARN
           -Xep:DefaultCharset:WARN -Xep:FormatString:WARN -Xep:IntLongMath:WARN -Xep:OperatorPrecedence:WARN
         </errorprone.tests>
-        <rondo.tags>!full</rondo.tags>
-        <quick.phase>none</quick.phase>
-        <slow.phase>test</slow.phase>
-        <slow.tags>any() | none()</slow.tags>
+        <rondo.tags>${without.long.run}</rondo.tags>
+        <forkCount>${slow.forks}</forkCount>
       </properties>
       <build>
         <plugins>
@@ -706,10 +652,8 @@
                 <arg>-Werror</arg>
                 <arg>-XDstringConcat=inline</arg>
                 <arg>-XDcompilePolicy=simple</arg>
-                <!-- See .ci/mvn-with-lint. -->
-                <arg>-XDprocloader=SharedLoader</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.unused} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -732,9 +676,8 @@
                     <arg>${lint.arguments},-try,-path</arg>
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
-                    <arg>-XDprocloader=SharedLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.unused} ${errorprone.tests} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.tests} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -836,11 +779,19 @@
       </activation>
       <properties>
         <exec.skip>true</exec.skip>
-        <quick.phase>none</quick.phase>
-        <slow.phase>none</slow.phase>
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-resources-plugin</artifactId>
@@ -865,18 +816,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Saves the JVMs of tests most page faults. Without the log, a kernel that has no huge pages causes no warning. -->
-      <id>linux</id>
-      <activation>
-        <os>
-          <name>Linux</name>
-        </os>
-      </activation>
-      <properties>
-        <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
-      </properties>
-    </profile>
-    <profile>
       <!-- Or each JVM of the tests would print eight lines of warnings about protobuf and Netty. -->
       <id>newer-java</id>
       <activation>
@@ -896,9 +835,6 @@
       </activation>
       <properties>
         <rondo.tags>any() | none()</rondo.tags>
-        <quick.phase>none</quick.phase>
-        <slow.tags>any() | none()</slow.tags>
-        <slow.phase>test</slow.phase>
         <test.quiet>false</test.quiet>
         <test.summaries>true</test.summaries>
         <!-- Most modules of a build do not have it. -->
@@ -914,42 +850,13 @@
         </property>
       </activation>
       <properties>
-        <quick.phase>none</quick.phase>
-        <slow.phase>integration-test</slow.phase>
-        <slow.tags>any() | none()</slow.tags>
-        <known.tags>slow|smoke|ci|measured|full|scenarios|heavy|lengthy|races|programs|release|on-call</known.tags>
+        <forkCount>${slow.forks}</forkCount>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>known-tags</id>
-                <goals>
-                  <goal>enforce</goal>
-                </goals>
-                <configuration>
-                  <rules>
-                    <requireProperty>
-                      <property>rondo.tags</property>
-                      <regex>([ !&amp;|()]*(${known.tags}|any\(\)|none\(\))(?![\w-])[ )]*)+</regex>
-                      <regexMessage>rondo.tags has an unknown tag: "${rondo.tags}". The tags are ${known.tags}.</regexMessage>
-                    </requireProperty>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- -Poldest: against the oldest libraries that we support. -->
       <id>oldest</id>
       <properties>
-        <test.verifier/>
         <grpc.version>1.68.1</grpc.version>
         <netty.version>4.1.110.Final</netty.version>
         <tcnative.version>2.0.65.Final</tcnative.version>
@@ -962,7 +869,6 @@
       <!-- -Pnewest: with the newest libraries that we support. -->
       <id>newest</id>
       <properties>
-        <test.verifier/>
         <grpc.version>1.86.0</grpc.version>
         <micrometer.version>1.18.0</micrometer.version>
         <micrometer-tracing.version>1.8.0</micrometer-tracing.version>

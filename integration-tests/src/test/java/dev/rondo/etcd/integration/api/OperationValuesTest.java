@@ -112,6 +112,7 @@ class OperationValuesTest {
   }
 
   @Test
+  @SuppressWarnings("DirectInvocationOnMock") // the calls stand for the code under test
   void aMockVerifiesATransactionAndTheLeaseOfAPut() {
     KvClient kv = mock(KvClient.class);
     LeaseId lease = LeaseId.of(7);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.examples.QuickStart;
 import dev.rondo.etcd.integration.ProjectVersion;
@@ -10,6 +11,8 @@ import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import dev.rondo.etcd.testing.run.Smoke;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -21,6 +24,7 @@ class ShadedClientTest {
 
   @Test
   void theQuickStartNeedsNoOtherLibraryThanSlf4j() throws Exception {
+    assumeTrue(Files.exists(Path.of(SHADED)), "needs the shaded jar (mvn verify)");
     String classPath =
         String.join(
             File.pathSeparator,

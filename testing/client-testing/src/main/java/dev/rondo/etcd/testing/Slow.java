@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Marks tests that start clusters or processes, wait for real time to pass, or compute for seconds.
- * They are left to the gate, like all of {@code integration-tests}, unless they are also marked
+ * They are left to the CI build, like all of {@code integration-tests}, unless they are also marked
  * with {@link dev.rondo.etcd.testing.run.Smoke}.
  */
 @Tag("slow")

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * one which is not installed is skipped. Do not ask in a static initializer, where that is an
  * error.
  *
- * <p>The gate takes these programs off the {@code PATH} and names their directories in {@code
- * RONDO_PROGRAMS}. So a test that starts one by its bare name fails there.
+ * <p>The variable {@code RONDO_PROGRAMS} replaces the directories that are searched. {@code
+ * .ci/try-readme} uses it to hide all programs.
  */
 public enum OutsideProgram {
   CHROMIUM("Debian: chromium"),

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks checks of the project itself: its architecture, its pages and its compatibility. Like the
- * lint, they run with {@code -Pci}.
+ * Marks checks of the project itself: its architecture, its pages and its compatibility. They run
+ * with {@code -Pci}, and the long run does not repeat them with other back ends or libraries.
  */
 @Tag("ci")
 @Target({ElementType.TYPE, ElementType.METHOD})

@@ -92,7 +92,7 @@ public final class QuietReporter implements TestExecutionListener {
   private static String command(TestIdentifier test, String name) {
     List<String> words = new ArrayList<>();
     String module = System.getProperty("rondo.module", "");
-    words.add("mvn -pl :" + module + " -am integration-test");
+    words.add("mvn -pl :" + module + " -am package");
     words.add("-Dtest='" + name + "'");
     if (module.startsWith("rondo-benchmarks")) {
       words.add("-Pbenchmarks");
@@ -100,7 +100,7 @@ public final class QuietReporter implements TestExecutionListener {
     // With a tag, the build has all jars that such a test may read.
     test.getTags().stream()
         .map(TestTag::getName)
-        .filter(List.of("ci", "full")::contains)
+        .filter(List.of("ci", "scenarios", "heavy", "before-release")::contains)
         .findFirst()
         .ifPresent(tag -> words.add("-Drondo.tags=" + tag));
     if (Lengths.areFull()) {

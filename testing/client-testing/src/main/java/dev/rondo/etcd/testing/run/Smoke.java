@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Marks the few slow tests that {@code mvn verify} runs too, to show each feature on a cluster.
- * They need nothing but a JDK. Their module sets {@code smoke.phase} in its POM.
+ * They need nothing but a JDK.
  */
 @Tag("smoke")
 @Target({ElementType.TYPE, ElementType.METHOD})

@@ -1,4 +1,4 @@
-/** Which tests belong to the gate and which to the long runs, and what they print. */
+/** Which tests belong to the CI build and which to the long run, and what they print. */
 @NullMarked
 package dev.rondo.etcd.testing.run;
 

@@ -32,7 +32,7 @@ class QuietReporterTest {
             "AssertionError: on purpose",
             "a warning",
             "--no-such-option",
-            "mvn -pl :kv -am integration-test -Dtest='QuietReporterTest$Talkative#fails'"
+            "mvn -pl :kv -am package -Dtest='QuietReporterTest$Talkative#fails'"
                 + " -Drondo.tags=ci -Detcd.bin='/my etcd'")
         .doesNotContain("all is well");
     assertThat(module.resolve("target/surefire-reports/" + Talkative.class.getName() + ".log"))
