@@ -59,7 +59,7 @@
       <artifactId>netty-resolver-dns</artifactId>
     </dependency>
     <!--
-      gRPC depends on the next three libraries too. They are declared here so that a Maven application
+      gRPC depends on the next four libraries too. They are declared here so that a Maven application
       without the BOM gets our versions, with their security fixes, instead of gRPC's older ones.
       The exclusions are the same as for gRPC. Declare only what gRPC itself declares: a library that
       gRPC gets indirectly, such as netty-codec-http, could win alone and end up beside an older Netty.
@@ -75,6 +75,13 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
+      <exclusions>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
       <exclusions>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion>
       </exclusions>

@@ -14,9 +14,11 @@ module dev.rondo.etcd.balancer {
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.dns;
+  requires io.netty.codec.http;
   requires io.netty.codec.http2;
   requires io.netty.common;
   requires transitive io.netty.handler;
+  requires io.netty.handler.proxy;
   requires io.netty.resolver;
   requires io.netty.resolver.dns;
   requires io.netty.transport;

@@ -8,7 +8,7 @@ import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import dev.rondo.etcd.balancer.transport.MessageMemory;
 import dev.rondo.etcd.balancer.transport.NettyView;
-import dev.rondo.etcd.balancer.transport.ProxyHandshake;
+import dev.rondo.etcd.balancer.transport.ProxyTunnel;
 import dev.rondo.etcd.balancer.transport.SharedEventLoops;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
@@ -98,7 +98,7 @@ final class ChannelBuilders {
         NettyView.observedBy(CredentialBundle.following(context.credentials()));
     HttpProxy proxy = context.settings().proxy();
     if (proxy != null) {
-      credentials = ProxyHandshake.before(credentials, proxy);
+      credentials = ProxyTunnel.before(credentials, proxy);
     }
     return NettyChannelBuilder.forTarget(TARGET, credentials);
   }

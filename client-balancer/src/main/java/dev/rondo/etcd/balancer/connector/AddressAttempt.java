@@ -8,7 +8,7 @@ import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
-import dev.rondo.etcd.balancer.transport.ProxyHandshake;
+import dev.rondo.etcd.balancer.transport.ProxyTunnel;
 import io.grpc.Attributes;
 import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
@@ -106,7 +106,7 @@ final class AddressAttempt {
     Attributes attributes =
         netty
             .addTo(Attributes.newBuilder())
-            .set(ProxyHandshake.TARGET, endpoint)
+            .set(ProxyTunnel.TARGET, endpoint)
             .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, verification.authority())
             .build();
     return context

@@ -25,7 +25,7 @@ enum Library {
   NETTY(
       "Netty",
       "4.1.110",
-      "netty-(?:all|common|buffer|handler|transport|resolver|codec)(?:-base|-dns|-http2?)?",
+      "netty-(?:all|common|buffer|handler|transport|resolver|codec)(?:-base|-dns|-http2?|-proxy)?",
       "io.netty.util.AttributeKey",
       "io.netty.buffer.ByteBuf",
       "io.netty.channel.Channel",
@@ -34,6 +34,7 @@ enum Library {
       "io.netty.handler.codec.dns.DnsQuestion",
       "io.netty.handler.codec.http.HttpMethod",
       "io.netty.handler.codec.http2.Http2Headers",
+      "io.netty.handler.proxy.HttpProxyHandler",
       "io.netty.resolver.NameResolver",
       "io.netty.resolver.dns.DnsNameResolver"),
   PROTOBUF("protobuf", "3.25.5", "protobuf-java", "com.google.protobuf.ByteString"),

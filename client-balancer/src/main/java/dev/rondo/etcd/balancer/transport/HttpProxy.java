@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import io.grpc.Status;
-import java.net.URI;
+import io.netty.handler.proxy.HttpProxyHandler;
+import java.net.SocketAddress;
 import java.net.URLDecoder;
-import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +20,11 @@ public final class HttpProxy {
       Pattern.compile("(?i)(http://)?((?<login>[^/]*:[^/]*)@)?(?<address>[^/@]+:\\d+)/?");
 
   private final Endpoint address;
-  private final String authorization; // a whole header line, or empty without credentials
+  private final @Nullable String login; // user:password
 
-  private HttpProxy(Endpoint address, String authorization) {
+  private HttpProxy(Endpoint address, @Nullable String login) {
     this.address = address;
-    this.authorization = authorization;
+    this.login = login;
   }
 
   /** Parses {@code [http://][user:password@]host:port}. */
@@ -33,9 +33,12 @@ public final class HttpProxy {
     if (!parts.matches()) {
       throw malformed();
     }
+    String login = parts.group("login");
     try {
       return new HttpProxy(
-          Endpoint.parse("http://" + parts.group("address")), authorization(parts.group("login")));
+          Endpoint.parse("http://" + parts.group("address")),
+          // URLDecoder would turn "+" into a space, which is right only for HTML forms.
+          login == null ? null : URLDecoder.decode(login.replace("+", "%2B"), UTF_8));
     } catch (IllegalArgumentException e) {
       throw malformed(); // without the cause, which may quote the password
     }
@@ -47,25 +50,21 @@ public final class HttpProxy {
             + " %25 for % in the password");
   }
 
-  private static String authorization(@Nullable String login) {
-    if (login == null) {
-      return "";
-    }
-    // URLDecoder would turn "+" into a space, which is right only for HTML forms.
-    String decoded = URLDecoder.decode(login.replace("+", "%2B"), UTF_8);
-    String encoded = Base64.getEncoder().encodeToString(decoded.getBytes(UTF_8));
-    return "Proxy-Authorization: Basic " + encoded + "\r\n";
-  }
-
   public Endpoint address() {
     return address;
   }
 
-  /** Returns the {@code CONNECT} request for a tunnel to {@code endpoint}. */
-  String connectRequest(Endpoint endpoint) {
-    // URI rejects spaces and line breaks, which a host name from an SRV record could contain.
-    String target = URI.create("//" + endpoint.authority()).getRawAuthority();
-    return "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + authorization + "\r\n";
+  /** Returns a Netty handler that asks this proxy at {@code resolved} for one tunnel. */
+  HttpProxyHandler newHandler(SocketAddress resolved) {
+    HttpProxyHandler handler;
+    if (login == null) {
+      handler = new HttpProxyHandler(resolved);
+    } else {
+      String[] userAndPassword = login.split(":", 2);
+      handler = new HttpProxyHandler(resolved, userAndPassword[0], userAndPassword[1]);
+    }
+    handler.setConnectTimeoutMillis(0); // the connection attempt has its own timeout
+    return handler;
   }
 
   /**

@@ -19,7 +19,7 @@
  * </ol>
  *
  * <p>{@code FailureReason} interprets gRPC's statuses for broken connections and for servers that
- * are not etcd. {@code ProxyHandshake} opens a tunnel through an {@code HttpProxy}. {@code
+ * are not etcd. {@code ProxyTunnel} opens a tunnel through an {@code HttpProxy}. {@code
  * docs/decisions/connections.md} explains the design of stream limits and proxy support.
  */
 @NullMarked

@@ -33,13 +33,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * send unusual responses.
  */
 @Timeout(60)
-class ProxyHandshakeTest {
+class ProxyTunnelTest {
   @AutoClose
   private final ServerSocket proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
 
   private final String address = "127.0.0.1:" + proxy.getLocalPort();
 
-  ProxyHandshakeTest() throws IOException {
+  ProxyTunnelTest() throws IOException {
     proxy.setSoTimeout(PATIENCE_MILLIS);
   }
 
@@ -47,9 +47,15 @@ class ProxyHandshakeTest {
     return Connection.builder().endpoints("etcd.test:2379").httpProxy(address).build();
   }
 
+  /** Reads the request, and capitalizes the header names, whose case has no meaning in HTTP. */
   private static List<String> readHeader(Socket socket) throws IOException {
     var reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-    return reader.lines().takeWhile(line -> !line.isEmpty()).toList();
+    return reader
+        .lines()
+        .takeWhile(line -> !line.isEmpty())
+        .map(line -> line.replaceFirst("^host:", "Host:"))
+        .map(line -> line.replaceFirst("^proxy-authorization:", "Proxy-Authorization:"))
+        .toList();
   }
 
   static Stream<Arguments> urls() {
@@ -136,6 +142,9 @@ class ProxyHandshakeTest {
         arguments("HTTP/1.1 200 OK\r\n", "closed without a response to CONNECT"),
         arguments("SSH-2.0\r\n", "the response to CONNECT is not HTTP/1"),
         arguments("HTTP/1.1 502 Bad Gateway\r\n\r\n<html>", "CONNECT failed with status 502"),
+        arguments(
+            "HTTP/1.1 200 OK\r\nVia: " + "a".repeat(17_000),
+            "the response to CONNECT is larger than"),
         arguments("HTTP/1.1 200 " + "K".repeat(17_000), "the response to CONNECT is larger than"));
   }
 
