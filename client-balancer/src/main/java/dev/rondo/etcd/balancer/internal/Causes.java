@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
-import java.util.Objects;
+import com.google.common.base.Throwables;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +15,16 @@ public final class Causes {
    */
   public static <T extends Throwable> Stream<T> ofType(Class<T> type, @Nullable Throwable failure) {
     return Stream.ofNullable(failure)
-        .flatMap(first -> Stream.iterate(first, Objects::nonNull, Throwable::getCause))
+        .flatMap(first -> chain(first).stream())
         .filter(type::isInstance)
         .map(type::cast);
+  }
+
+  private static List<Throwable> chain(Throwable failure) {
+    try {
+      return Throwables.getCausalChain(failure);
+    } catch (IllegalArgumentException cycle) {
+      return List.of(failure); // user code may throw anything, and its call must still end
+    }
   }
 }

@@ -123,6 +123,7 @@ public final class NettyView {
       public void handlerAdded(ChannelHandlerContext context) {
         view.socket = context.channel();
         view.eventLoop = context.executor();
+        context.pipeline().addAfter(context.name(), null, new CyclicCauseFilter());
         context.pipeline().replace(this, null, next);
       }
     };

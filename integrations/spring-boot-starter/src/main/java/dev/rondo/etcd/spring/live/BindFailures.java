@@ -2,9 +2,8 @@ package dev.rondo.etcd.spring.live;
 
 import static java.util.stream.Collectors.joining;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
+import com.google.common.base.Throwables;
+import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
@@ -27,17 +26,17 @@ public final class BindFailures {
    * class of the root cause and the source line that has thrown it.
    */
   public static String describe(Throwable failure) {
-    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>()); // may be a cycle
-    BindException binding = null;
-    Throwable root = failure;
-    for (Throwable each = failure; each != null && seen.add(each); each = each.getCause()) {
-      if (binding == null && each instanceof BindException first) {
-        binding = first;
-      }
-      root = each;
+    List<Throwable> chain;
+    try {
+      chain = Throwables.getCausalChain(failure);
+    } catch (IllegalArgumentException cycle) {
+      chain = List.of(failure);
     }
-    if (binding != null) {
-      return describeBinding(binding, root);
+    Throwable root = chain.get(chain.size() - 1);
+    for (Throwable cause : chain) {
+      if (cause instanceof BindException binding) {
+        return describeBinding(binding, root);
+      }
     }
     return root.getClass().getName()
         + Stream.of(root.getStackTrace()).findFirst().map(place -> " at " + place).orElse("");
