@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.math.BigDecimal;
@@ -13,11 +15,10 @@ final class JsonScalars {
       Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
   private static final int MAX_DIGITS = 20;
 
-  private JsonScalars() {}
+  /** Limits the text of a number, because the time to parse it grows quadratically. */
+  private static final int MAX_LENGTH = 1024;
 
-  static boolean isNumber(CharSequence text) {
-    return NUMBER.matcher(text).matches();
-  }
+  private JsonScalars() {}
 
   /**
    * Returns the sign and the digits of a number without a fraction, such as {@code 30.0} or {@code
@@ -27,7 +28,7 @@ final class JsonScalars {
    *     bits
    */
   static String integer(String text) {
-    if (!isNumber(text)) {
+    if (text.length() > MAX_LENGTH || !NUMBER.matcher(text).matches()) {
       throw new IllegalArgumentException("not a number");
     }
     var number = new BigDecimal(text);
@@ -47,8 +48,8 @@ final class JsonScalars {
    *
    * @throws IllegalArgumentException if etcd refuses the text
    */
-  static ByteString bytes(ByteString text) {
-    var symbols = text.toByteArray();
+  static ByteString bytes(String text) {
+    var symbols = text.getBytes(ISO_8859_1);
     int length = 0;
     boolean isUrlSafe = false;
     for (byte symbol : symbols) {

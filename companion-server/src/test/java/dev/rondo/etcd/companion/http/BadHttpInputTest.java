@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Slow
@@ -49,6 +50,9 @@ class BadHttpInputTest {
       kv/put   | secret                  | the request body is not a valid JSON object
       kv/put   | {'secret':              | the request body is not a valid JSON object
       kv/put   | {'\\usecret':1}         | the request body is not a valid JSON object
+      kv/put   | {'x':'secret\\ud800'}   | the request body is not a valid JSON object
+      kv/put   | {'x':'secret\tsecret'}  | the request body is not a valid JSON object
+      kv/put   | \uFEFF{'key':'YQ=='}    | the request body is not a valid JSON object
       watch    | secret                  | the request body is not a valid JSON object
       kv/put   | {'key':'secret!'}       | the field key must be a string in Base64
       kv/put   | {'lease':'secret'}      | the field lease must be an integer of 64 bits
@@ -73,11 +77,23 @@ class BadHttpInputTest {
     assertThat(response.body()).contains("the request has more than 402 levels");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"[", "{'':"})
+  void refusesEndlessNestingInAnUnknownField(String level) {
+    var response = client.post("/v3/kv/put", "{'x':" + level.repeat(1_000_000));
+
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("the request has more than 10000 levels of nesting");
+  }
+
   @Test
   void refusesANumberThatFillsTheBody() {
-    var response = client.post("/v3/lease/grant", "{'TTL':" + "7".repeat(4_000_000) + "}");
+    var digits = "7".repeat(4_000_000);
 
-    assertThat(response.body()).contains("a number of more than 1024 characters");
+    assertThat(client.post("/v3/lease/grant", "{'TTL':" + digits + "}").body())
+        .contains("the request body is not a valid JSON object");
+    assertThat(client.post("/v3/lease/grant", "{'TTL':'" + digits + "'}").body())
+        .contains("the field TTL must be an integer of 64 bits");
   }
 
   @Test

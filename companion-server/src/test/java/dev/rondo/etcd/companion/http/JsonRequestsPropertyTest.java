@@ -42,6 +42,8 @@ class JsonRequestsPropertyTest extends ParserContract {
         "{\"success\":[{\"request_txn\":{\"failure\":[{\"requestPut\":{\"lease\":\"-1\"}}]}}]}",
         "{\"create_request\":{\"filters\":[0,\"NODELETE\"],\"prev_kv\":true}} {\"progress_request\":{}}",
         "{\"ID\":\"18446744073709551615\",\"peerURLs\":[\"secret\\n\"],\"secret\":[{}],\"compare\":null}",
+        "{\"a\": [1, -0.5e+3, true, false, null],\r\n\t\"b\": {\"c\": {}, \"\": [[]]}}",
+        "{\"peerURLs\":[\"aü😀\\\"\\\\\\/\\b\\f\\n\\r\\t\\u00e4\\ud83d\\uDE00\"]}",
         "{\"ID\":\"secret\",\"compare\":[{\"target\":\"secret\"}]}");
   }
 

@@ -3,7 +3,6 @@ package dev.rondo.etcd.companion.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.parser.ParserContract;
 import java.math.BigDecimal;
 import java.util.Base64;
@@ -36,7 +35,7 @@ class JsonScalarsPropertyTest extends ParserContract {
               assertThat(digits).matches("0|-?[1-9]\\d{0,19}");
               assertThat(new BigDecimal(digits)).isEqualByComparingTo(text);
             });
-    unlessRefused(() -> JsonScalars.bytes(ByteString.copyFrom(input)))
+    unlessRefused(() -> JsonScalars.bytes(text))
         .ifPresent(
             bytes -> {
               String standard = text.replace('-', '+').replace('_', '/').replaceAll("[\r\n]", "");
@@ -63,8 +62,8 @@ class JsonScalarsPropertyTest extends ParserContract {
   void readsBase64InBothAlphabetsWithAndWithoutPadding(
       @ForAll byte[] bytes, @ForAll boolean isUrlSafe, @ForAll boolean isPadded) {
     var alphabet = isUrlSafe ? Base64.getUrlEncoder() : Base64.getEncoder();
-    byte[] text = (isPadded ? alphabet : alphabet.withoutPadding()).encode(bytes);
+    String text = (isPadded ? alphabet : alphabet.withoutPadding()).encodeToString(bytes);
 
-    assertThat(JsonScalars.bytes(ByteString.copyFrom(text)).toByteArray()).isEqualTo(bytes);
+    assertThat(JsonScalars.bytes(text).toByteArray()).isEqualTo(bytes);
   }
 }
