@@ -52,12 +52,13 @@ class StoreTest {
 
   @Test
   void keepsTheLeaseOfTheLastPut() {
-    text.write(txn -> txn.put(bytes("a"), bytes("1"), 7));
-    text.put("b", "1");
+    for (long lease : new long[] {7, 8, 0}) {
+      text.write(txn -> txn.put(bytes("a"), bytes("1"), lease));
 
-    assertThat(store.range(ALL, 0, 0).keyValues())
-        .extracting(keyValue -> keyValue.getLease())
-        .containsExactly(7L, 0L);
+      assertThat(store.range(ALL, 0, 0).keyValues())
+          .extracting(keyValue -> keyValue.getLease())
+          .containsExactly(lease);
+    }
   }
 
   @Test

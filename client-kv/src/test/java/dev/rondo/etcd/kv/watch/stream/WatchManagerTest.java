@@ -539,21 +539,23 @@ class WatchManagerTest {
     given.advance(ofMinutes(1)); // so that the client requests progress, and trusts the responses
     given.put("a");
     given.put("b");
-    Watch late =
-        given.watch(
-            recordingWatchListener, options -> options.startRevision(Revision.of(5)).noPuts());
-    store.compact(3);
-
-    server.stream().put(server.stream().message(-1).build());
+    var stream = server.stream();
+    stream.progressRequested(); // the response is still on its way
+    server.hangs = request -> true; // the test responds in place of the server
+    var started =
+        given.start(
+            recordingWatchListener, options -> options.startRevision(Revision.of(2)).noPuts());
+    stream.put(stream.message(stream.creates().get(1).getWatchId()).setCreated(true).build());
     given.run();
-    assertThat(late.revision()).isEqualTo(Revision.of(4));
-    for (int i = 0; i < 4; i++) {
-      given.put("c");
-    }
-    server.stream().put(server.stream().message(-1).build());
-    given.run();
+    Watch late = started.join();
 
-    assertThat(late.revision()).isEqualTo(Revision.of(7));
+    stream.put(stream.message(-1).build());
+    given.run();
+    assertThat(late.revision()).as("deletes may still come").isEqualTo(Revision.of(1));
+
+    late.requestProgress();
+    given.run();
+    assertThat(late.revision()).as("after a later request").isEqualTo(Revision.of(3));
   }
 
   @ParameterizedTest
