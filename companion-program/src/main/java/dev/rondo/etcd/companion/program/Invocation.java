@@ -19,9 +19,6 @@ import picocli.CommandLine.ParseResult;
  * them.
  */
 final class Invocation {
-  /** Stands for the value of a flag that needs one, but that a released version parses without. */
-  static final String NO_VALUE = "no value";
-
   /** With those of the drill, the flags that a config file does not replace. */
   private static final Set<String> OWN_FLAGS =
       Set.of(
@@ -89,11 +86,7 @@ final class Invocation {
   ServerFlags parse() {
     var parsed = parse(arguments);
     var file = flags.configFile();
-    if (file.equals(NO_VALUE)) {
-      findings.refuse("--config-file needs a value");
-    } else if (!file.isEmpty()
-        && !parsed.isUsageHelpRequested()
-        && !parsed.isVersionHelpRequested()) {
+    if (!file.isEmpty() && !parsed.isUsageHelpRequested() && !parsed.isVersionHelpRequested()) {
       var replaced = new ArrayList<>(ConfigFile.arguments(file, parser.getCommandSpec(), findings));
       replaced.addAll(ownArguments(parsed));
       parsed = parse(replaced);

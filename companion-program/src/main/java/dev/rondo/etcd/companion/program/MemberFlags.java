@@ -45,16 +45,12 @@ final class MemberFlags {
 
   @Option(
       names = METRICS,
-      arity = "0..1",
-      fallbackValue = Invocation.NO_VALUE,
       paramLabel = "URLS",
       description = "Further URLs that serve only metrics and health.")
   private String metrics = "";
 
   @Option(
       names = "--cors",
-      arity = "0..1",
-      fallbackValue = Invocation.NO_VALUE,
       paramLabel = "ORIGINS",
       description =
           "The origins of web pages that may send requests, such as http://localhost:3000, or *"

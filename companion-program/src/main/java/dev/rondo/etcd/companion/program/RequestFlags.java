@@ -1,7 +1,5 @@
 package dev.rondo.etcd.companion.program;
 
-import static dev.rondo.etcd.companion.program.Invocation.NO_VALUE;
-
 import dev.rondo.etcd.companion.CompanionAuthRules;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import java.time.Duration;
@@ -15,40 +13,30 @@ final class RequestFlags {
 
   @Option(
       names = "--max-request-bytes",
-      arity = "0..1",
-      fallbackValue = NO_VALUE,
       paramLabel = "BYTES",
       description = "Maximum size of a write, up to 32 MiB. Default: 1572864.")
   private @Nullable Long maxBytes;
 
   @Option(
       names = "--max-txn-ops",
-      arity = "0..1",
-      fallbackValue = NO_VALUE,
       paramLabel = "N",
       description = "Maximum number of operations in each branch of a transaction. Default: 128.")
   private @Nullable Long maxTxnOps;
 
   @Option(
       names = "--auth-token",
-      arity = "0..1",
-      fallbackValue = NO_VALUE,
       paramLabel = "KIND",
       description = "The type of authentication token. Only 'simple' is supported.")
   private String tokenKind = "";
 
   @Option(
       names = "--auth-token-ttl",
-      arity = "0..1",
-      fallbackValue = NO_VALUE,
       paramLabel = "SECONDS",
       description = "How long a token stays valid after its last use. Default: 300.")
   private int tokenSeconds;
 
   @Option(
       names = "--auth-rules",
-      arity = "0..1",
-      fallbackValue = NO_VALUE,
       paramLabel = "VERSION",
       description = "The etcd version whose permission rules apply: 3.5 or 3.7. Default: 3.5.")
   private String authRules = "3.5";

@@ -32,8 +32,6 @@ final class ServerFlags {
 
   @Option(
       names = "--config-file",
-      arity = "0..1",
-      fallbackValue = Invocation.NO_VALUE,
       paramLabel = "FILE",
       description =
           "A YAML file in etcd's format. If it is given, etcd's flags and environment variables"

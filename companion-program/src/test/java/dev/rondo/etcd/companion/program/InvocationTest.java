@@ -62,7 +62,15 @@ class InvocationTest {
       --auth-token=secret                        | --auth-token must be simple
       --auth-rules=3.6                           | --auth-rules must be 3.5 or 3.7
       --auth-token-ttl=-1                        | --auth-token-ttl must be at least 0, but was -1
-      --config-file                              | --config-file needs a value
+      --config-file                              | Missing required parameter for option '--config-file'
+      --listen-metrics-urls                      | Missing required parameter for option '--listen-metrics-urls'
+      --cors                                     | Missing required parameter for option '--cors'
+      --max-request-bytes                        | Missing required parameter for option '--max-request-bytes'
+      --max-txn-ops                              | Missing required parameter for option '--max-txn-ops'
+      --auth-token                               | Missing required parameter for option '--auth-token'
+      --auth-token-ttl                           | Missing required parameter for option '--auth-token-ttl'
+      --auth-rules                               | Missing required parameter for option '--auth-rules'
+      --cors --members=3                         | Expected parameter for option '--cors'
       --cert-file=a.pem --cipher-suites=A        | --cipher-suites is not supported
       --initial-cluster=a=http://a:1,,b=http://b:1, | use --members to set their number
       """)

@@ -28,34 +28,6 @@ public record MemberSnapshot(
     Map<String, Integer> streams,
     Duration slowness) {
 
-  /** Describes a member that is not slow. */
-  public MemberSnapshot(
-      String name,
-      String endpoint,
-      boolean isRunning,
-      boolean isLeader,
-      boolean isPaused,
-      boolean isIsolated,
-      Duration delay,
-      int connections,
-      int watches,
-      int leases,
-      Map<String, Integer> streams) {
-    this(
-        name,
-        endpoint,
-        isRunning,
-        isLeader,
-        isPaused,
-        isIsolated,
-        delay,
-        connections,
-        watches,
-        leases,
-        streams,
-        Duration.ZERO);
-  }
-
   boolean isFollower() {
     return isRunning && !isLeader && !isPaused && !isIsolated;
   }

@@ -13,7 +13,8 @@ class FrameSizeTest {
   private static final long SECOND = 1_000_000_000;
   private static final List<MemberSnapshot> MEMBERS =
       List.of(
-          new MemberSnapshot("m0", "", true, true, false, false, Duration.ZERO, 0, 0, 0, Map.of()));
+          new MemberSnapshot(
+              "m0", "", true, true, false, false, Duration.ZERO, 0, 0, 0, Map.of(), Duration.ZERO));
 
   @Test
   void staysSmallWithManyCallsButStillShowsSlowAndFailedCalls() {

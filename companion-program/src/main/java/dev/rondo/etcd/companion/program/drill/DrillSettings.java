@@ -29,17 +29,6 @@ public record DrillSettings(
     faults = List.copyOf(faults);
   }
 
-  /** Creates settings with the default share of slow calls. */
-  public DrillSettings(
-      List<DrillFault> faults,
-      Duration length,
-      Duration limit,
-      long maxFailed,
-      int clients,
-      Duration startTimeout) {
-    this(faults, length, limit, maxFailed, clients, startTimeout, DEFAULT_MAX_SLOW_PERCENT);
-  }
-
   /** Returns the time that clients get between two steps of the drill. */
   Duration pause() {
     return length.dividedBy(4);

@@ -11,7 +11,14 @@ import org.junit.jupiter.api.Test;
 class ClientTallyTest {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final DrillSettings SETTINGS =
-      new DrillSettings(List.of(), Duration.ofSeconds(8), LIMIT, 1, 1, LIMIT);
+      new DrillSettings(
+          List.of(),
+          Duration.ofSeconds(8),
+          LIMIT,
+          1,
+          1,
+          LIMIT,
+          DrillSettings.DEFAULT_MAX_SLOW_PERCENT);
 
   private final ClientTally tally = new ClientTally(0);
 
