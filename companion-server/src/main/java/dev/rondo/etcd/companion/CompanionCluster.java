@@ -10,6 +10,7 @@ import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import dev.rondo.etcd.companion.recording.CallRecorder;
 import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.companion.text.UnitText;
@@ -562,7 +563,7 @@ public final class CompanionCluster implements AutoCloseable {
     try {
       return answer.orTimeout(DEFAULT_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
-      var cause = e.getCause() == null ? e : e.getCause();
+      var cause = FutureFailures.cause(e);
       var reason =
           cause instanceof TimeoutException
               ? "no response within " + UnitText.duration(DEFAULT_TIMEOUT) + TIMEOUT_ADVICE

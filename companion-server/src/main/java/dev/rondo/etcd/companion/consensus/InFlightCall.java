@@ -1,7 +1,7 @@
 package dev.rondo.etcd.companion.consensus;
 
+import dev.rondo.etcd.companion.error.FutureFailures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -109,10 +109,7 @@ final class InFlightCall<C, R> {
     if (failure == null) {
       result.complete(value);
     } else {
-      result.completeExceptionally(
-          failure instanceof CompletionException && failure.getCause() != null
-              ? failure.getCause()
-              : failure);
+      result.completeExceptionally(FutureFailures.cause(failure));
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.engine;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.wire.LeaseCheckpoint;
 import dev.rondo.etcd.wire.LeaseCheckpointRequest;

@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.engine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 
 /** Handles requests from other members. Safe for use by many threads; never blocks. */

@@ -5,6 +5,7 @@ import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -154,7 +155,8 @@ final class Proposals implements AutoCloseable {
   }
 
   private void landed(List<Proposal> batch, @Nullable Throwable failure) {
-    boolean isBack = FutureFailures.cause(failure) instanceof NotProposedException;
+    boolean isBack =
+        failure != null && FutureFailures.cause(failure) instanceof NotProposedException;
     synchronized (this) {
       inFlight--;
       if (isBack) {

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,18 +18,16 @@ final class FailureStatus {
    * logged, and the client receives no details.
    */
   static Status status(Throwable failure) {
-    if (failure instanceof CompletionException wrapper && wrapper.getCause() != null) {
-      return status(wrapper.getCause());
-    }
-    if (failure instanceof EtcdErrorException refusal) {
+    var cause = FutureFailures.cause(failure);
+    if (cause instanceof EtcdErrorException refusal) {
       return refusal.error().status();
     }
-    if (failure instanceof StatusRuntimeException refusal) {
+    if (cause instanceof StatusRuntimeException refusal) {
       return refusal.getStatus();
     }
     log.error(
         "a request failed with an unexpected error; this is probably a bug in the companion",
-        failure);
+        cause);
     return Status.UNKNOWN.withDescription("companion server: internal error, see the server's log");
   }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.consensus.StateMachine;
 import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.testing.FakeTime;

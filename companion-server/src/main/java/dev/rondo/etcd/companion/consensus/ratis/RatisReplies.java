@@ -4,6 +4,7 @@ import dev.rondo.etcd.companion.consensus.ConsensusException;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
 import dev.rondo.etcd.companion.consensus.ProposalOutcomeUnknownException;
+import dev.rondo.etcd.companion.error.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -30,7 +31,7 @@ final class RatisReplies {
               if (failure == null) {
                 result.complete(value);
               } else {
-                result.completeExceptionally(translation.apply(bare(failure)));
+                result.completeExceptionally(translation.apply(FutureFailures.cause(failure)));
               }
             });
     return result;
@@ -73,13 +74,5 @@ final class RatisReplies {
     return cause instanceof NotLeaderException
         || cause instanceof LeaderNotReadyException
         || cause instanceof LeaderSteppingDownException;
-  }
-
-  private static Throwable bare(Throwable failure) {
-    var bare = failure;
-    while (bare instanceof CompletionException && bare.getCause() != null) {
-      bare = bare.getCause();
-    }
-    return bare;
   }
 }

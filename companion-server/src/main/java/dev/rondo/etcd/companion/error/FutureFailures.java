@@ -1,17 +1,16 @@
-package dev.rondo.etcd.companion.engine;
+package dev.rondo.etcd.companion.error;
 
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
 /** Unwraps the failures of futures. */
-final class FutureFailures {
+public final class FutureFailures {
   private FutureFailures() {}
 
   /**
    * Returns why a future failed, without the {@link CompletionException}s that dependent futures
    * add.
    */
-  static @Nullable Throwable cause(@Nullable Throwable failure) {
+  public static Throwable cause(Throwable failure) {
     var cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
