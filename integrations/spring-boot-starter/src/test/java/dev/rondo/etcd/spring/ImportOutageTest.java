@@ -124,12 +124,10 @@ class ImportOutageTest {
     }
   }
 
-  /** With the last settings the watches stay where they are, and only the deprecated poll helps. */
   @ParameterizedTest
   @CsvSource({
     "liveness.heartbeat=1s, liveness.probe=1m, 1500",
-    "liveness.heartbeat=250ms, liveness.probe=1m, 600",
-    "liveness.heartbeat=1m, config.poll-interval=300ms, 1000"
+    "liveness.heartbeat=250ms, liveness.probe=1m, 600"
   })
   @Measured
   void aChangeArrivesEvenIfTheWatchEndpointIsUnresponsive(

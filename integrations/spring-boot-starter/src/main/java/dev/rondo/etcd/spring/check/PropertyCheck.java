@@ -52,6 +52,13 @@ final class PropertyCheck implements ApplicationListener<SpringApplicationEvent>
   private static final Pattern SERVICE_LINK =
       Pattern.compile(".*\\.(port(\\[\\d+].*)?|service\\.(host|port.*))");
 
+  /** Not a property. Ignoring it would let users believe that the starter polls. */
+  private static final KnownProperty POLL_INTERVAL =
+      new KnownProperty(
+          KnownProperty.PREFIX.append("config.poll-interval"),
+          Duration.class,
+          EtcdProperties.class);
+
   /** Runs just before the import from etcd. */
   @Override
   public int getOrder() {
@@ -81,6 +88,14 @@ final class PropertyCheck implements ApplicationListener<SpringApplicationEvent>
       return warnings;
     }
     for (ConfigurationProperty unknown : unknownIn(environment)) {
+      if (POLL_INTERVAL.isSetBy(unknown.getName(), /* isVariable= */ true)
+          && hasValue(unknown, environment)) {
+        throw new EtcdConfigurationException(
+            describe(unknown)
+                + " is not a property of the etcd starter, which watches etcd instead of polling."
+                + " Remove the property. To notice a stale watch sooner, lower"
+                + " rondo.etcd.liveness.heartbeat");
+      }
       String meant =
           KnownProperty.ALL.stream()
               .filter(known -> known.isNearlySetBy(unknown.getName()))

@@ -17,7 +17,6 @@ import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
 import dev.rondo.etcd.spring.source.FolderName;
 import dev.rondo.etcd.spring.threads.StallMonitor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -99,17 +97,11 @@ final class WatchedFolders {
   }
 
   /**
-   * Waits until a key may have changed since the last read began, or until the poll interval has
-   * passed, if one is set. Returns immediately if the last read failed with an {@link
-   * EtcdException}.
+   * Waits until a key may have changed since the last read began. Returns immediately if the last
+   * read failed with an {@link EtcdException}.
    */
   void awaitChange() throws InterruptedException {
-    Duration pollInterval = config.pollInterval();
-    if (pollInterval == null) {
-      changes.acquire();
-    } else {
-      var unused = changes.tryAcquire(pollInterval.toMillis(), TimeUnit.MILLISECONDS);
-    }
+    changes.acquire();
   }
 
   /**

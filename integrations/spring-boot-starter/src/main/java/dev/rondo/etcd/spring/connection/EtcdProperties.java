@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.unit.DataSize;
@@ -220,8 +219,6 @@ public record EtcdProperties(
    * @param enabled Whether to import configuration from etcd if spring.config.import contains
    *     "etcd:".
    * @param maxSize Maximum total size of the imported keys and values.
-   * @param pollInterval If set, all keys are read again whenever this much time has passed without
-   *     a change. By default, there is no polling.
    * @param watch Whether to watch etcd and apply changes while the application runs. If false, the
    *     keys are read at startup, and again when Spring Cloud refreshes the application.
    * @param sharedFolders Folders (key prefixes) to read in addition to the application's own
@@ -234,22 +231,11 @@ public record EtcdProperties(
   public record Config(
       @DefaultValue("true") Boolean enabled,
       @DefaultValue("2MB") DataSize maxSize,
-      @Nullable Duration pollInterval,
       @DefaultValue("true") Boolean watch,
       @DefaultValue List<String> sharedFolders,
       @Nullable Boolean profilesFirst) {
     public Config {
       sharedFolders = withoutEmpty(sharedFolders);
-    }
-
-    /** Returns the polling interval, or null if polling is off. */
-    @Override
-    @DeprecatedConfigurationProperty(
-        reason =
-            "Polling is not needed, because watches fail over from a member that is out of date,"
-                + " and detect a restore from a backup. See rondo.etcd.liveness.heartbeat.")
-    public @Nullable Duration pollInterval() {
-      return pollInterval;
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.rondo.etcd.spring.connection;
 
 import static java.util.stream.Collectors.joining;
 
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +57,6 @@ final class PropertyRules {
   }
 
   static void checkConfig(EtcdProperties.Config config) {
-    Duration pollInterval = config.pollInterval();
-    if (pollInterval != null && pollInterval.toMillis() < 100) {
-      throw new EtcdConfigurationException(
-          "rondo.etcd.config.poll-interval must be at least 100ms");
-    }
     if (config.sharedFolders().stream().anyMatch(name -> !name.matches("[^/,]+(/[^/,]+)*"))) {
       throw new EtcdConfigurationException(
           "rondo.etcd.config.shared-folders must list folder names relative to the imported"

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,21 @@ class PropertyCheckTest {
     assertThat(Shop.failureOf(withFile("shop.properties", "rondo.etcd." + name + "=hunter2")))
         .contains("shop.properties", UNKNOWN, "Did you mean rondo.etcd." + meant + "?")
         .doesNotContain("hunter2");
+  }
+
+  @Test
+  void rejectsAPollIntervalFromAnySourceAndSaysWhatToDo() throws IOException {
+    var variables = Map.<String, Object>of("RONDO_ETCD_CONFIG_POLL_INTERVAL", "5s");
+
+    assertThat(
+            List.of(
+                Shop.failureOf(withFile("shop.yaml", "rondo.etcd.config.poll-interval: 5s")),
+                Shop.failureOf(store.shop().properties("rondo.etcd.config.pollInterval=5s")),
+                Shop.failureOf(store.shop().environment(environmentWith(variables)))))
+        .allSatisfy(
+            failure ->
+                assertThat(failure)
+                    .contains(UNKNOWN, "Remove the property", "rondo.etcd.liveness.heartbeat"));
   }
 
   @Test

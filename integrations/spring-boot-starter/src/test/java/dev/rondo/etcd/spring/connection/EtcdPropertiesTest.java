@@ -144,7 +144,6 @@ class EtcdPropertiesTest {
     "password=secret, password needs rondo.etcd.username",
     "username-file=missing password-file=missing, username-file or password-file:",
     "token=secreté, token:",
-    "config.poll-interval=1ms, config.poll-interval must",
     "token-file=missing, token-file:",
     "ssl.bundle=missing, ssl.bundle refers to an unknown SSL bundle",
     "ssl.server-name=a:1, ssl:",
