@@ -9,7 +9,9 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.wire.Event;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +163,36 @@ class CatchUpGateTest {
     given.advance(ofSeconds(5));
 
     assertThat(watch.end().isPresent()).isEqualTo(ends);
+  }
+
+  /** etcd 3.5.12 may skip compacted revisions after a full batch, without telling the client. */
+  @Test
+  void deliversNoEventAfterACompactionThatHasOvertakenTheReplay() {
+    server.version = "3.5.12";
+    while (given.store.revision() < 1_100) {
+      given.store.put("a");
+    }
+    server.hangs = request -> true; // the test responds in place of the server
+    var unused = given.start(heard, options -> options.startRevision(Revision.of(2)));
+    var stream = server.stream();
+    long id = stream.creates().get(0).getWatchId();
+    stream.put(stream.message(id).setCreated(true).build());
+    stream.put(stream.message(id).addAllEvents(events(2, 1_001)).build());
+    given.run();
+
+    var afterTheGap = events(1_100, 1_100);
+    given.store.compact(1_050);
+    stream.put(stream.message(id).addAllEvents(afterTheGap).build());
+    given.run();
+
+    assertThat(heard.changes()).hasSize(1_000);
+    assertThat(heard.ends).containsExactly(new WatchEnd.Compacted(Revision.of(1_050)));
+  }
+
+  private List<Event> events(long first, long last) {
+    return given.store.from(first, false).headMap(last, true).values().stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Test

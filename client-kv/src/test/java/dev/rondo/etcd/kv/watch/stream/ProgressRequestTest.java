@@ -51,6 +51,30 @@ class ProgressRequestTest {
   }
 
   @Test
+  void aPlannedMoveWaitsForAWatchToWhichTheProgressResponseDoesNotApply() {
+    FakeWatchStream first = watchWithAnIncompleteRevision();
+
+    first.planMove();
+    fixture.run();
+
+    assertThat(first.progressRequests()).isEqualTo(1);
+    assertThat(first.isOver).isFalse();
+  }
+
+  private FakeWatchStream watchWithAnIncompleteRevision() {
+    fixture.watch(new RecordingWatchListener(), options -> options.noPuts());
+    fixture.store.put("b");
+    FakeWatchStream stream = server.stream();
+    stream.put(
+        stream
+            .message(stream.creates().get(0).getWatchId())
+            .addAllEvents(fixture.store.from(2, false).lastEntry().getValue())
+            .setFragment(true)
+            .build());
+    return stream;
+  }
+
+  @Test
   void aResumedWatchRequestsProgressOnceAndAdvancesWithoutFurtherWrites() {
     Watch watch = quietWatch();
 

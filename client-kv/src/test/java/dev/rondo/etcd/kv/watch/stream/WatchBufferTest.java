@@ -69,6 +69,83 @@ class WatchBufferTest {
   }
 
   @Test
+  void deliversAllOfAMessageThatFillsTheBufferExactlyAndGoesOn() {
+    given.store.put("a", "b");
+    given.store.put("c");
+
+    slow(options -> options.bufferEvents(2).startRevision(Revision.of(2)));
+
+    assertThat(recordingWatchListener.changes()).isEqualTo(given.changesFrom(2));
+  }
+
+  @Test
+  void aSmallRevisionDoesNotOvertakeALargeOneThatDidNotFit() {
+    given.store.put("a");
+    given.store.put("b", "c", "d");
+    given.store.put("e");
+
+    slow(options -> options.bufferEvents(3).startRevision(Revision.of(2)));
+
+    assertThat(recordingWatchListener.changes()).isEqualTo(given.changesFrom(2));
+  }
+
+  @Test
+  void theByteLimitCountsAllRevisionsOfAMessageAndMayBeReachedExactly() {
+    var measuring = slow(options -> {});
+    putUnheard("a");
+    long eventBytes = measuring.buffer().backlog().bytes();
+    measuring.close();
+    given.store.put("b");
+    given.store.put("c");
+
+    slow(options -> options.bufferBytes(2 * eventBytes).startRevision(Revision.of(2)));
+
+    assertThat(recordingWatchListener.batches)
+        .filteredOn(batch -> batch.events().get(0) instanceof WatchEvent.Change)
+        .extracting(batch -> batch.events().size())
+        .containsExactly(2, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aResyncPageWaitsUntilTheBufferHasRoomForIt(boolean limitsBytes) {
+    var watch =
+        slow(
+            options ->
+                (limitsBytes ? options.bufferBytes(1) : options.bufferEvents(2))
+                    .resyncWhenCompacted());
+    putUnheard("a");
+    server.stream().end(failure(Code.UNAVAILABLE));
+    given.store.put("b");
+    given.store.put("b");
+    given.store.compact(given.store.revision());
+
+    given.time.advance(ofSeconds(1));
+    assertThat(watch.state()).isEqualTo(WatchState.RESYNCING);
+    assertThat(watch.buffer().backlog().events()).isEqualTo(1);
+    given.run();
+
+    assertThat(recordingWatchListener.notices(WatchEvent.Resynced.class))
+        .flatExtracting(WatchEvent.Resynced::kvs)
+        .extracting(kv -> kv.key().utf8())
+        .containsExactly("a", "b");
+    assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
+  }
+
+  @Test
+  void theBacklogHasTheAgeOfItsOldestBatch() {
+    var watch = slow(options -> {});
+    given.time.advance(ofSeconds(5));
+    assertThat(watch.buffer().backlog().age()).isZero();
+
+    putUnheard("a");
+    given.time.advance(ofSeconds(2));
+    putUnheard("b");
+
+    assertThat(watch.buffer().backlog().age()).isEqualTo(ofSeconds(2));
+  }
+
+  @Test
   void aBurstIsNotSentAgainIfTheListenerStartsInTime() {
     var watch = slow(options -> options.bufferEvents(40));
     putBurstUnheard();

@@ -107,6 +107,20 @@ class WatchCreationTest {
   }
 
   @Test
+  void aWatchAbandonedInTheQueueIsNeverRequested() {
+    server.silent.add(A);
+    start(3);
+
+    watches.get(1).cancel(false);
+    given.run();
+    answer(created(0));
+    answer(created(1));
+
+    assertThat(watches.get(2)).isCompleted();
+    assertThat(requests()).isEqualTo(2);
+  }
+
+  @Test
   void responsesMayComeInAnyOrderWhereTheServerUsesTheRequestedIds() {
     start(1);
     server.silent.add(A);

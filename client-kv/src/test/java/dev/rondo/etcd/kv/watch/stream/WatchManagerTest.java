@@ -737,6 +737,7 @@ class WatchManagerTest {
 
     assertThat(server.reads).hasSize(1);
     assertThat(server.fakeWatchStreams).hasSize(3);
+    assertThat(server.fakeWatchStreams.get(1).isTokenRejected).isTrue();
     assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
     assertThat(recordingWatchListener.changes()).isEqualTo(given.changesFrom(2));
   }
