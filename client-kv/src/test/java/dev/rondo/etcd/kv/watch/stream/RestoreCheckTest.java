@@ -16,6 +16,8 @@ import dev.rondo.etcd.kv.watch.WatchState;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests watches on a store whose revision goes back because it is restored from a backup. */
 class RestoreCheckTest {
@@ -89,6 +91,20 @@ class RestoreCheckTest {
     given.advance(ofSeconds(1));
 
     assertThat(recordingWatchListener.ends).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNAVAILABLE, 1", "PERMISSION_DENIED, 2"})
+  void holdsBackEventsAfterAFailedCheckOnlyIfTheFailureIsTemporary(Code code, int delivered) {
+    given.watch(recordingWatchListener);
+    given.put("a");
+    server.readFailures.add(failure(code));
+    restore(1);
+
+    given.put("restored");
+    given.put("at the watch's next revision");
+
+    assertThat(recordingWatchListener.changes()).hasSize(delivered);
   }
 
   @Test

@@ -175,7 +175,15 @@ class ResyncTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "NO_LEADER", "UNKNOWN", "COMPACTED"})
+  @EnumSource(
+      names = {
+        "UNAVAILABLE",
+        "DEADLINE_EXCEEDED",
+        "NO_LEADER",
+        "UNKNOWN",
+        "COMPACTED",
+        "MALFORMED_RESPONSE"
+      })
   void retriesFailedReads(Code code) {
     server.readFailures.add(failure(code));
     server.readFailures.add(failure(code));
@@ -224,6 +232,21 @@ class ResyncTest {
         .isInstanceOfSatisfying(
             WatchEnd.Refused.class,
             end -> assertThat(end.failure().code()).isEqualTo(Code.PERMISSION_DENIED));
+  }
+
+  @Test
+  void endsTheWatchIfAPageIsMalformedAfterOthersWereDelivered() {
+    recordingWatchListener.onBatch =
+        batch -> server.readFailures.add(failure(Code.MALFORMED_RESPONSE));
+
+    start(2).join();
+
+    assertThat(keys()).containsExactly("key0", "key1");
+    assertThat(recordingWatchListener.ends)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            WatchEnd.Refused.class,
+            end -> assertThat(end.failure().code()).isEqualTo(Code.MALFORMED_RESPONSE));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import static dev.rondo.etcd.balancer.internal.Rpcs.Watch.FIRST_ID;
 import static dev.rondo.etcd.kv.watch.stream.FakeWatchServer.A;
 import static dev.rondo.etcd.kv.watch.stream.FakeWatchServer.B;
+import static dev.rondo.etcd.kv.watch.stream.FakeWatchServer.C;
 import static dev.rondo.etcd.kv.watch.stream.FakeWatchServer.failure;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -516,6 +517,26 @@ class WatchManagerTest {
   @ValueSource(strings = {"3.4.25", "3.5.8", "3.5.16", "3.6.0-alpha.0", "3.10.0", "4.0.0"})
   void recognizesVersionsThatSendProgressInOrder(String version) {
     assertThat(MemberFixes.WatchFixes.of(version).isProgressOrdered()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.4.30, false", "3.4.31, true", "3.5.12, false", "3.5.13, true"})
+  void recognizesVersionsThatAnswerEachProgressRequest(String version, boolean answers) {
+    assertThat(MemberFixes.WatchFixes.of(version).isProgressAnswered()).isEqualTo(answers);
+  }
+
+  @Test
+  void theStatusSaysHowLongAWatchHasBeenInactive() {
+    given.watch(recordingWatchListener);
+    given.advance(ofSeconds(5));
+    PublishedState state = WatchRegistry.of(server).entries().iterator().next().state();
+    assertThat(state.status().orElseThrow().inactiveFor()).isZero();
+
+    server.down.addAll(List.of(A, B, C));
+    given.put("a");
+    given.advance(ofSeconds(2));
+
+    assertThat(state.status().orElseThrow().inactiveFor()).isEqualTo(ofSeconds(2));
   }
 
   @Test
