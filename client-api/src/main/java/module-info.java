@@ -10,11 +10,4 @@ module dev.rondo.etcd.api {
       dev.rondo.etcd.jetcd,
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease;
-  exports dev.rondo.etcd.api.internal.units to
-      dev.rondo.etcd.balancer,
-      dev.rondo.etcd.cluster,
-      dev.rondo.etcd.coordination,
-      dev.rondo.etcd.jetcd,
-      dev.rondo.etcd.kv,
-      dev.rondo.etcd.lease;
 }

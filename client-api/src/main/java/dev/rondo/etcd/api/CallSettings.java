@@ -3,7 +3,6 @@ package dev.rondo.etcd.api;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.internal.Internal;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.internal.Internal;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.connector.TlsSettingNames;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;

@@ -3,10 +3,10 @@ package dev.rondo.etcd.balancer;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.call.CallContext;
 import dev.rondo.etcd.balancer.call.CallbackExecutors;
 import dev.rondo.etcd.balancer.call.DivergenceCheck;

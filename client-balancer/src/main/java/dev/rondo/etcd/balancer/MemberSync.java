@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import java.time.Duration;
 import java.util.Optional;

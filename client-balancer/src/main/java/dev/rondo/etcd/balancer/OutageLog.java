@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer;
 
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.internal.UrlText;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.FileBacked;
 import dev.rondo.etcd.balancer.grpc.NettySslContext;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.CallSettings;
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;

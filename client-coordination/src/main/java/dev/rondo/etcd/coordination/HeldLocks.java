@@ -1,10 +1,10 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;

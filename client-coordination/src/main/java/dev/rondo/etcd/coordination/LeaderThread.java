@@ -1,6 +1,6 @@
 package dev.rondo.etcd.coordination;
 
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;

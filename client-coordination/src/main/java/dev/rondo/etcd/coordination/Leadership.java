@@ -1,7 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.coordination;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.coordination.registry.sync.CachedDirectory;

@@ -2,9 +2,9 @@ package dev.rondo.etcd.kv;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.internal.Ttls;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.wire.PutRequest;
 import java.time.Duration;
 import java.util.ArrayList;

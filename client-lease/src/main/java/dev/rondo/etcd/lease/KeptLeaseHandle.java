@@ -2,9 +2,9 @@ package dev.rondo.etcd.lease;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

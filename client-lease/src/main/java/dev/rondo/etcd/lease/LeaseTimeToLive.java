@@ -1,10 +1,10 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.internal.KeyText;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.rondo.etcd.api.internal;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import java.time.Duration;
 
 /**

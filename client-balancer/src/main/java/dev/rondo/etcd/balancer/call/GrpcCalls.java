@@ -2,9 +2,9 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.discovery;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.internal.SizeText;
 import dev.rondo.etcd.api.internal.UrlText;
-import dev.rondo.etcd.api.internal.units.SizeText;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.dns;
 
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.endpoint;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.login;
 
-import dev.rondo.etcd.api.internal.units.SizeText;
+import dev.rondo.etcd.api.internal.SizeText;
 import dev.rondo.etcd.files.FileText;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.observer;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 

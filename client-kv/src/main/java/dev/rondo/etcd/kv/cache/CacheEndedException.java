@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.Internal;
-import dev.rondo.etcd.api.internal.units.SizeText;
+import dev.rondo.etcd.api.internal.SizeText;
 import org.jspecify.annotations.Nullable;
 
 /**

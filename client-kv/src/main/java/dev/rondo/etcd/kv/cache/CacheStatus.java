@@ -1,8 +1,8 @@
 package dev.rondo.etcd.kv.cache;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 
 /**

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.kv.watch;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.naming;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.coordination.ServiceRegistry;
 import io.grpc.Server;
-import java.math.BigDecimal;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -75,7 +75,7 @@ public final class EtcdNaming {
   public EtcdNaming withDrainTime(Duration drainTime) {
     if (drainTime.isNegative()) {
       throw new IllegalArgumentException(
-          "drainTime must not be negative, but was " + format(drainTime));
+          "drainTime must not be negative, but was " + DurationText.of(drainTime));
     }
     return new EtcdNaming(registry, drainTime, isRoundRobin);
   }
@@ -169,15 +169,10 @@ public final class EtcdNaming {
 
   @Override
   public String toString() {
-    return "EtcdNaming[drainTime=" + format(drainTime) + ", roundRobin=" + isRoundRobin + "]";
-  }
-
-  /** Formats a duration for a message, for example as {@code 1.5 s} or {@code 200 ms}. */
-  static String format(Duration duration) {
-    BigDecimal seconds =
-        BigDecimal.valueOf(duration.getSeconds()).add(BigDecimal.valueOf(duration.getNano(), 9));
-    return duration.isZero() || seconds.abs().compareTo(BigDecimal.ONE) >= 0
-        ? seconds.stripTrailingZeros().toPlainString() + " s"
-        : seconds.movePointRight(3).stripTrailingZeros().toPlainString() + " ms";
+    return "EtcdNaming[drainTime="
+        + DurationText.of(drainTime)
+        + ", roundRobin="
+        + isRoundRobin
+        + "]";
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.naming;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import io.grpc.Server;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public final class RegisteredServer implements AutoCloseable {
     return "RegisteredServer[isShutdown="
         + server.isShutdown()
         + ", drainTime="
-        + EtcdNaming.format(drainTime)
+        + DurationText.of(drainTime)
         + "]";
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.jetcd.call;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.internal.units.DurationText;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.internal.Calls;
 import java.time.Duration;
 import java.util.Map;

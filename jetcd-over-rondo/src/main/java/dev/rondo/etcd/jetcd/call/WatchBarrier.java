@@ -1,8 +1,8 @@
 package dev.rondo.etcd.jetcd.call;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.Calls;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.internal.time;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

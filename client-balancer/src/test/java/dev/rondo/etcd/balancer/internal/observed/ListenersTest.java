@@ -85,7 +85,8 @@ class ListenersTest {
     int last = 10_000;
     listeners.publish(0);
     var publishing =
-        CompletableFuture.runAsync(() -> IntStream.rangeClosed(1, last).forEach(listeners::publish));
+        CompletableFuture.runAsync(
+            () -> IntStream.rangeClosed(1, last).forEach(listeners::publish));
 
     listeners.addFromLatest(heard::add, new SerialExecutor(Runnable::run));
     publishing.join();

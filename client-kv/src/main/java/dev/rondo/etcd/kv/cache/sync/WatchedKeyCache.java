@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.cache.sync;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
@@ -9,7 +10,6 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.api.internal.units.DurationText;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;

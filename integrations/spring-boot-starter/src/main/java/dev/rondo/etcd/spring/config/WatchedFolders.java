@@ -1,5 +1,6 @@
 package dev.rondo.etcd.spring.config;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
@@ -90,10 +91,10 @@ final class WatchedFolders {
   }
 
   private static String describeDelay(WatchStatus watch) {
-    long seconds = watch.lag().toSeconds();
+    String lag = DurationText.rounded(watch.lag());
     return watch.bufferedFor().compareTo(watch.inactiveFor()) > 0
-        ? "a change has been waiting for the client's executor for " + seconds + " s"
-        : "a watch has not been active for " + seconds + " s, and is " + watch.state();
+        ? "a change has been waiting for the client's executor for " + lag
+        : "a watch has not been active for " + lag + ", and is " + watch.state();
   }
 
   /**

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.spring.discovery;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.coordination.ServiceRegistry;
 import dev.rondo.etcd.coordination.registry.RegistrationStatus;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.naming.ServiceAddress;
-import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -218,10 +218,8 @@ final class ReadyRegistration implements SmartLifecycle {
       return;
     }
     log.info(
-        "serving for another {} s ({}.drain-time), so that callers can switch to other instances",
-        BigDecimal.valueOf(properties.drainTime().toMillis(), 3)
-            .stripTrailingZeros()
-            .toPlainString(),
+        "serving for another {} ({}.drain-time), so that callers can switch to other instances",
+        DurationText.of(properties.drainTime()),
         RegistryProperties.PREFIX);
     try {
       Thread.sleep(properties.drainTime().toMillis());

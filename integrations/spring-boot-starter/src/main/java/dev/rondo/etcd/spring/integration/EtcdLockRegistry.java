@@ -1,10 +1,10 @@
 package dev.rondo.etcd.spring.integration;
 
+import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.FencedLock;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -140,17 +140,10 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
           "could not acquire the lock "
               + lockKey
               + " within "
-              + format(wait)
+              + DurationText.of(wait)
               + ", because another thread or process holds it or is ahead in the queue");
     }
     return lock::unlock;
-  }
-
-  private static String format(Duration duration) {
-    long millis = TimeUnit.MILLISECONDS.convert(duration);
-    return millis > 0 && millis < 1000
-        ? millis + " ms"
-        : BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString() + " s";
   }
 
   private static String name(Object key) {

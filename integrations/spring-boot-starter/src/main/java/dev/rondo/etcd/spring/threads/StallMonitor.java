@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.threads;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.rondo.etcd.api.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +39,7 @@ public final class StallMonitor {
     }
 
     String describe() {
-      return name + " has been running for " + duration().toSeconds() + " s";
+      return name + " has been running for " + DurationText.rounded(duration());
     }
   }
 
@@ -69,7 +70,10 @@ public final class StallMonitor {
       running.remove(step);
       warning.cancel(false);
       if (step.isStuck()) {
-        LOG.info("No longer stuck: {} has finished after {} s", name, step.duration().toSeconds());
+        LOG.info(
+            "No longer stuck: {} has finished after {}",
+            name,
+            DurationText.rounded(step.duration()));
       }
     }
   }

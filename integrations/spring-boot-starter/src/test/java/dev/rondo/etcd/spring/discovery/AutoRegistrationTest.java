@@ -188,7 +188,7 @@ class AutoRegistrationTest {
 
     Thread closing = new Thread(shop::close);
     closing.start();
-    await().until(() -> output.toString().contains("serving for another 60 s"));
+    await().until(() -> output.toString().contains("serving for another 1 min"));
 
     assertThat(entries()).isEmpty();
     new Socket(address.host(), address.port()).close();

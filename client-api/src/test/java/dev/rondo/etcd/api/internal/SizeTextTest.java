@@ -1,4 +1,4 @@
-package dev.rondo.etcd.api.internal.units;
+package dev.rondo.etcd.api.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

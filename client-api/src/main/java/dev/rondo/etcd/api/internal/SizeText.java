@@ -1,4 +1,4 @@
-package dev.rondo.etcd.api.internal.units;
+package dev.rondo.etcd.api.internal;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;

@@ -1,5 +1,6 @@
-package dev.rondo.etcd.api.internal.units;
+package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.Internal;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -9,6 +10,9 @@ import java.time.Duration;
 /**
  * Formats a duration for a message, for example as {@code 200 ms}, {@code 1.5 s} or {@code 2 min}.
  * Use this class instead of {@link Duration#toString}, which prints the ISO 8601 format.
+ *
+ * <p>Not for applications. It is exported so that Rondo's integrations, which may be on the class
+ * path, can use it.
  */
 public final class DurationText {
   private static final BigDecimal MINUTE = BigDecimal.valueOf(60);
@@ -25,7 +29,11 @@ public final class DurationText {
   /**
    * Formats a setting or a limit. The text is exact, so a value that is just outside a limit never
    * looks equal to that limit.
+   *
+   * @hidden
    */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static String of(Duration duration) {
     return format(seconds(duration));
   }
@@ -33,7 +41,11 @@ public final class DurationText {
   /**
    * Formats a measured time. A time below 100 s is rounded to three significant digits, and a
    * longer time to whole seconds.
+   *
+   * @hidden
    */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static String rounded(Duration duration) {
     BigDecimal seconds = seconds(duration);
     BigDecimal rounded = seconds.round(THREE_DIGITS);
