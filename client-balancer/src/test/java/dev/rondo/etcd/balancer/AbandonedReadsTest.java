@@ -53,6 +53,7 @@ class AbandonedReadsTest {
   private final Connection connection =
       Connection.builder()
           .endpoints(server.endpoint())
+          .liveness(PATIENCE, PATIENCE) // or a slow machine would make the client hold back writes
           .grpc(
               GrpcTuning.builder()
                   .interceptor(streams)
