@@ -23,7 +23,8 @@ import java.util.function.Function;
  *
  * @param outcome completes in the task loop ({@link Recipes#tasks}); cancelling it stops the
  *     attempt
- * @param observed the attempt as call observers see it; it ends when the caller gets the outcome
+ * @param observed the attempt as call observers see it; it ends when the outcome is known, or when
+ *     the caller gives up
  * @param operation what is being acquired, such as "lock", for messages
  * @param timeout the timeout to report in messages: that of the whole attempt, or the call timeout
  *     if waiting for other holders has a separate limit

@@ -15,7 +15,7 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
-import dev.rondo.etcd.kv.watch.stream.UnlistedListener;
+import dev.rondo.etcd.kv.watch.stream.HintListener;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * history: after each gap, the {@link KeyBinding} reads the key. Confined to the lease's task loop,
  * except for the listener methods.
  */
-final class BoundKeyWatch implements UnlistedListener {
+final class BoundKeyWatch implements HintListener {
   private static final Logger log = LoggerFactory.getLogger(BoundKeyWatch.class);
 
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);

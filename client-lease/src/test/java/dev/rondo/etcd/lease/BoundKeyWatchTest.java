@@ -20,6 +20,8 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,8 @@ class BoundKeyWatchTest {
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
   private final SimulatedProcess process = cluster.newProcess();
+  private final List<ClientCall<?, ?>> watchStreams = new ArrayList<>();
+  private final List<Long> startRevisions = new ArrayList<>();
 
   @Test
   void aKeyIsPutAgainThoughEachWatchTakesSevenSecondsToCreate() {
@@ -54,6 +58,22 @@ class BoundKeyWatchTest {
     assertThat(kv.watches()).extracting(WatchStatus::range).containsExactly(KeyRange.key("other"));
   }
 
+  @Test
+  void afterADisconnectTheWatchAsksForNoHistoryAndTheKeyIsRestored() {
+    GrpcTuning recording = GrpcTuning.builder().interceptor(delayingWatches(ofSeconds(1))).build();
+    Connection connection = cluster.connect(process, Connection.builder().grpc(recording));
+    LeaseClient.over(connection).selfHealing(ofMinutes(1)).bind(KEY, KEY);
+    KvClient other = KvClient.over(cluster.connect());
+    cluster.advance(ofSeconds(2));
+
+    watchStreams.get(0).cancel("disconnected by the test", null);
+    other.delete(KEY);
+    cluster.advance(ofSeconds(5));
+
+    assertThat(startRevisions).containsExactly(0L, 0L);
+    assertThat(other.get(KEY)).isPresent();
+  }
+
   private ClientInterceptor delayingWatches(Duration delay) {
     return new ClientInterceptor() {
       @Override
@@ -64,7 +84,11 @@ class BoundKeyWatchTest {
 
           @Override
           public void sendMessage(Q message) {
-            if (message instanceof WatchRequest) {
+            if (message instanceof WatchRequest request) {
+              if (request.hasCreateRequest()) {
+                watchStreams.add(this);
+                startRevisions.add(request.getCreateRequest().getStartRevision());
+              }
               process.after(delay, () -> sendUnlessCancelled(message));
             } else {
               super.sendMessage(message);

@@ -13,6 +13,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.proxy.ProxyConnectionEvent;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -104,9 +105,10 @@ public final class ProxyTunnel extends ChannelDuplexHandler {
         fail("the response to CONNECT is larger than expected; check the port of the proxy");
       } else if (malformed != null) {
         fail("the response to CONNECT is not HTTP/1; check the port of the proxy");
-      } else if (status != 200) {
+      } else if (status / 100 != 2) {
         fail("CONNECT failed with status " + status + "; " + advice(status));
       } else {
+        response.setStatus(HttpResponseStatus.OK); // Netty accepts no other successful status
         context.fireChannelRead(response).pipeline().remove(this);
       }
     }

@@ -136,6 +136,20 @@ class ProxyTunnelTest {
     }
   }
 
+  @Test
+  void anySuccessfulStatusOpensTheTunnel() throws IOException {
+    Connection connection = connect();
+    try (connection;
+        Socket socket = proxy.accept()) {
+      readHeader(socket);
+
+      socket.getOutputStream().write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(UTF_8));
+
+      assertThat(new Scanner(socket.getInputStream(), UTF_8).nextLine())
+          .isEqualTo("PRI * HTTP/2.0");
+    }
+  }
+
   static Stream<Arguments> responses() {
     return Stream.of(
         arguments("", "closed without a response to CONNECT"),

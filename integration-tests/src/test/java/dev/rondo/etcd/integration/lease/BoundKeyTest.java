@@ -132,6 +132,30 @@ class BoundKeyTest {
   }
 
   @Test
+  void twoClientsThatBindTheSameKeysKeepRestoringThemThroughTheGrpcProxyAfterACompaction() {
+    KeyRange workers = KeyRange.prefix("workers/");
+    try (var cluster = backend.cluster().start();
+        var direct = Etcd.builder().endpoints(cluster.endpoints()).build();
+        var proxy = GrpcProxy.start(cluster);
+        var link = TcpProxy.to("127.0.0.1", URI.create(proxy.endpoint()).getPort());
+        var active = Etcd.builder().endpoints("http://" + link.authority()).build();
+        var standby = Etcd.builder().endpoints("http://" + link.authority()).build();
+        var first = active.leases().selfHealing(TTL);
+        var second = standby.leases().selfHealing(TTL)) {
+      IntStream.range(0, 20).forEach(i -> first.bind("workers/" + i, "active"));
+      IntStream.range(0, 20).forEach(i -> second.bind("workers/" + i, "standby"));
+      requireComeback(direct, workers, 20);
+
+      direct.kv().put("other", "1");
+      direct.kv().compact(direct.kv().put("other", "2").header().revision());
+      link.cut();
+
+      requireComeback(direct, workers, 20);
+      requireComeback(direct, workers, 20);
+    }
+  }
+
+  @Test
   void aKeyStaysBoundIfItsNextValueCannotBePut() {
     try (var cluster = backend.cluster().start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build();

@@ -2,10 +2,13 @@ package dev.rondo.etcd.balancer.internal.observed;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a changing value and notifies listeners of its changes. A slow listener skips intermediate
@@ -39,6 +42,14 @@ public final class LatestValue<V> {
    */
   public Subscription subscribe(
       Consumer<V> listener, Executor executor, UnaryOperator<Throwable> forLog) {
-    return listeners.addFromLatest(listener, new SerialExecutor(executor, "a listener", forLog));
+    Objects.requireNonNull(listener, "listener");
+    AtomicReference<@Nullable V> delivered = new AtomicReference<>();
+    Consumer<V> onChange =
+        value -> {
+          if (delivered.getAndSet(value) != value) { // the value may have changed and changed back
+            listener.accept(value);
+          }
+        };
+    return listeners.addFromLatest(onChange, new SerialExecutor(executor, "a listener", forLog));
   }
 }

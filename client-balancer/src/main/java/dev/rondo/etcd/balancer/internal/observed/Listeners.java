@@ -3,13 +3,15 @@ package dev.rondo.etcd.balancer.internal.observed;
 import dev.rondo.etcd.api.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,7 @@ public final class Listeners<T> {
   private final int maxWaiting;
 
   // Guarded by this.
-  private List<Registration> registrations = List.of(); // immutable, and so free while it is empty
+  private Set<Registration> registrations = Collections.emptySet(); // most watches never get one
   private @Nullable T latest;
 
   /**
@@ -68,12 +70,15 @@ public final class Listeners<T> {
   }
 
   private synchronized Subscription register(Registration added) {
-    registrations = Stream.concat(registrations.stream(), Stream.of(added)).toList();
+    if (registrations.isEmpty()) {
+      registrations = new LinkedHashSet<>();
+    }
+    registrations.add(added);
     return new NamedSubscription(name, () -> remove(added));
   }
 
   private synchronized void remove(Registration removed) {
-    registrations = registrations.stream().filter(other -> other != removed).toList();
+    registrations.remove(removed);
     removed.waiting.clear();
   }
 

@@ -67,6 +67,20 @@ class ListenersTest {
   }
 
   @Test
+  void aSlowListenerIsNotCalledForAValueThatHasChangedBack() {
+    LatestValue<Integer> value = new LatestValue<>();
+    value.set(1);
+    value.subscribe(heard::add, calls::add);
+    runCalls();
+
+    value.set(2);
+    value.set(1);
+    runCalls();
+
+    assertThat(heard).containsExactly(1);
+  }
+
+  @Test
   void listenersThatShareAnExecutorGetEventsInOneOrder() {
     Listeners<Integer> others = new Listeners<>("other numbers");
     listeners.add(heard::add, calls::add);

@@ -147,6 +147,9 @@ final class ResumableWatch implements WatchBuffer.Owner {
   /** Called when the watch was added to a stream. */
   void attached(WatchStream stream, WatchPlacement placement) {
     phase = new Attached(stream, placement);
+    if (delivery.isForHints()) {
+      next = 0;
+    }
   }
 
   /** Called when the watch has left its stream. */
@@ -170,7 +173,8 @@ final class ResumableWatch implements WatchBuffer.Owner {
     if (next == 0) {
       startAfter(header.revision());
     }
-    boolean wasDisconnected = state.get() == WatchState.DISCONNECTED;
+    boolean wasDisconnected =
+        delivery.isForHints() ? attempts.wasCreated() : state.get() == WatchState.DISCONNECTED;
     freshness.created(stream, header.revision().value(), next, isProgressOrdered, manager.now());
     attempts.clearLoadFailure();
     // Set the state first, because the caller may read it as soon as its future completes.
@@ -489,7 +493,7 @@ final class ResumableWatch implements WatchBuffer.Owner {
   }
 
   private void warnIfLoginRefused(@Nullable EtcdException failure) {
-    if (failure != null && attempts.waitsForCredentials(failure.code())) {
+    if (failure != null && !delivery.isForHints() && attempts.waitsForCredentials(failure.code())) {
       manager.loginRefused(failure);
     }
   }

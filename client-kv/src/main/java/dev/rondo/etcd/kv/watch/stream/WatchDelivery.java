@@ -72,8 +72,9 @@ final class WatchDelivery {
     return listener != null;
   }
 
-  boolean isListed() {
-    return !(listener instanceof UnlistedListener);
+  /** See {@link HintListener}. */
+  boolean isForHints() {
+    return listener instanceof HintListener;
   }
 
   boolean isForCache() {

@@ -293,7 +293,7 @@ final class WatchManager implements AutoCloseable {
     boolean isRecent =
         staleLoggedAt.isPresent()
             && calls.scheduler().since(staleLoggedAt.getAsLong()).toMinutes() < 5;
-    if (isAnyStale && !isStaleLogged && !isRecent) {
+    if (isAnyStale && !isStaleLogged && !isRecent && !watches.list().isEmpty()) {
       isStaleLogged = true;
       staleLoggedAt = OptionalLong.of(now());
       log.warn(

@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class WatchRegistry extends StatusRegistry<ResumableWatch, WatchStatus> {
 
   private WatchRegistry() {
-    super(watch -> watch.delivery().isListed() ? watch.state().status() : Optional.empty());
+    super(watch -> watch.delivery().isForHints() ? Optional.empty() : watch.state().status());
   }
 
   /** Returns the registry of the connection. */
