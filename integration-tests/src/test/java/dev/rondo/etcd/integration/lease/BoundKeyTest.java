@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.lease.BoundKey;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -18,6 +19,7 @@ import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.run.Smoke;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -132,7 +134,7 @@ class BoundKeyTest {
   }
 
   @Test
-  void twoClientsThatBindTheSameKeysKeepRestoringThemThroughTheGrpcProxyAfterACompaction() {
+  void twoClientsThatBindTheSameKeysKeepSeeingChangesThroughTheGrpcProxyAfterACompaction() {
     KeyRange workers = KeyRange.prefix("workers/");
     try (var cluster = backend.cluster().start();
         var direct = Etcd.builder().endpoints(cluster.endpoints()).build();
@@ -151,7 +153,15 @@ class BoundKeyTest {
       link.cut();
 
       requireComeback(direct, workers, 20);
-      requireComeback(direct, workers, 20);
+      IntStream.range(0, 20).forEach(i -> direct.kv().put("workers/" + i, "somebody else's"));
+      for (var lease : List.of(first, second)) {
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(lease.keys())
+                        .extracting(BoundKey::state)
+                        .containsOnly(BoundKey.State.TAKEN));
+      }
     }
   }
 

@@ -166,7 +166,11 @@ class CloudRefreshTest {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class, listener))) {
       store.put("shop/db-url", "postgres://app:secret^@db");
 
-      await().untilAsserted(() -> assertThat(log).contains("could not refresh all beans"));
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(log)
+                      .contains("could not refresh all beans", listener.getSimpleName()));
       assertThat(shop.property("db-url")).contains("secret");
       assertThat(log)
           .contains("URISyntaxException", listener.getSimpleName())
@@ -198,7 +202,8 @@ class CloudRefreshTest {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Others.class))) {
       store.put("shop/sign", "text");
 
-      await().until(() -> "text".equals(shop.property("sign")));
+      shop.context().getBean(Cloud.class).awaitRefreshes(1);
+      assertThat(shop.property("sign")).isEqualTo("text");
     }
   }
 

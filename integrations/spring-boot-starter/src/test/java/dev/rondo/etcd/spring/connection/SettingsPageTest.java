@@ -109,7 +109,6 @@ class SettingsPageTest {
     "Client builder, maxTxnOps, writes.maxTxnOps",
     "Client builder, policy, policy",
     "Client builder, liveness, liveness.quietThreshold liveness.probeTimeout",
-    "Client builder, keepAlive, liveness.quietThreshold liveness.probeTimeout",
     "Client builder, heartbeat, liveness.heartbeat",
     "Call settings, timeout, timeout",
     "Call settings, exactlyOnce, exactlyOnce",
