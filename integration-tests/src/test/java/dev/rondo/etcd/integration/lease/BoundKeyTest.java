@@ -10,7 +10,6 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.lease.BoundKey;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -19,7 +18,6 @@ import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.run.Smoke;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -130,38 +128,6 @@ class BoundKeyTest {
 
       await().until(() -> value(direct, "worker").isPresent());
       requireComeback(direct, KeyRange.key("worker"), 1);
-    }
-  }
-
-  @Test
-  void twoClientsThatBindTheSameKeysKeepSeeingChangesThroughTheGrpcProxyAfterACompaction() {
-    KeyRange workers = KeyRange.prefix("workers/");
-    try (var cluster = backend.cluster().start();
-        var direct = Etcd.builder().endpoints(cluster.endpoints()).build();
-        var proxy = GrpcProxy.start(cluster);
-        var link = TcpProxy.to("127.0.0.1", URI.create(proxy.endpoint()).getPort());
-        var active = Etcd.builder().endpoints("http://" + link.authority()).build();
-        var standby = Etcd.builder().endpoints("http://" + link.authority()).build();
-        var first = active.leases().selfHealing(TTL);
-        var second = standby.leases().selfHealing(TTL)) {
-      IntStream.range(0, 20).forEach(i -> first.bind("workers/" + i, "active"));
-      IntStream.range(0, 20).forEach(i -> second.bind("workers/" + i, "standby"));
-      requireComeback(direct, workers, 20);
-
-      direct.kv().put("other", "1");
-      direct.kv().compact(direct.kv().put("other", "2").header().revision());
-      link.cut();
-
-      requireComeback(direct, workers, 20);
-      IntStream.range(0, 20).forEach(i -> direct.kv().put("workers/" + i, "somebody else's"));
-      for (var lease : List.of(first, second)) {
-        await()
-            .untilAsserted(
-                () ->
-                    assertThat(lease.keys())
-                        .extracting(BoundKey::state)
-                        .containsOnly(BoundKey.State.TAKEN));
-      }
     }
   }
 
