@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.api.internal.Ttls;
+import dev.rondo.etcd.balancer.internal.Ttls;
 import dev.rondo.etcd.wire.PutRequest;
 import java.time.Duration;
 import java.util.ArrayList;

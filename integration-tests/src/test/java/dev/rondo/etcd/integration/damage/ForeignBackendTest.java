@@ -112,8 +112,8 @@ class ForeignBackendTest {
           .noneMatch(ConnectionEvent.ClusterChanged.class::isInstance);
       assertThat(events)
           .as("a reconnect for each foreign response can stay in step with the round robin")
-          .filteredOn(ConnectionEvent.Disconnected.class::isInstance)
-          .hasSizeLessThanOrEqualTo(1);
+          .filteredOn(ConnectionEvent.Connected.class::isInstance)
+          .hasSizeLessThanOrEqualTo(2); // the first connection, and one reconnect
     }
   }
 

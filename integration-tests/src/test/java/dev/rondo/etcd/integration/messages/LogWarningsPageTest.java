@@ -45,7 +45,6 @@ class LogWarningsPageTest {
           "FailureLog.java: \"{}: {}\"",
           "FailureLog.java: message",
           "GrpcCalls.java: warning",
-          "GrpcConnection.java: warning",
           "HiddenProperties.java: name",
           "JetcdConflict.java: copy.isHidden() ? Level.WARNING : Level.ERROR",
           "MicrometerCall.java: new EtcdCallFailed(status)",

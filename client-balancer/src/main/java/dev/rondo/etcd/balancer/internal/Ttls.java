@@ -1,4 +1,4 @@
-package dev.rondo.etcd.api.internal;
+package dev.rondo.etcd.balancer.internal;
 
 import static java.util.Objects.requireNonNull;
 
