@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that reads whose callers have given up cause only a bounded amount of work. */
 @Timeout(60)
 @SuppressWarnings("deprecation") // the successor of NioEventLoopGroup needs Netty 4.2
+@Slow
 class AbandonedReadsTest {
   private static final int LIMIT = 16;
   private static final TxnRequest GETS =

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * setting throws an exception.
  */
 @Timeout(60)
+@Slow
 class BrokenChannelTest {
   /** The gRPC logger that reports each broken channel with a stack trace. The tests turn it off. */
   private final Logger grpcLog = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");

@@ -18,6 +18,7 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
  * the limit allows. The first member is the leader, so it gets all writes.
  */
 @Timeout(60)
+@Slow
 class StreamLimitTest {
   private static final int LIMIT = 100;
   private static final int CALLS = 300;

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.WatchRequest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests on simulated time that no wait in a queue depends on a watch event, and what that costs.
  */
+@Slow
 class LostEventsTest extends TwoProcesses {
   private static final Duration NEAR_BOUND = ofSeconds(10);
   private static final Duration FAR_BOUND = ofMinutes(5);

@@ -15,6 +15,7 @@ import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests on simulated time the contenders of one client that wait on a mirror of the queue. */
+@Slow
 class ManyContendersTest extends TwoProcesses {
   private final RequestCounter transactions =
       RequestCounter.ofMessages(TxnRequest.class::isInstance);

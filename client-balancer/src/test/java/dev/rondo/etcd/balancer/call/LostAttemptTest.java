@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests which calls stop waiting at a member that serves reads and leaves writes unanswered. */
 @Timeout(60)
+@Slow
 class LostAttemptTest {
   private static final PutRequest PUT =
       PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();

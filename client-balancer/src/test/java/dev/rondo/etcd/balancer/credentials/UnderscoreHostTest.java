@@ -13,6 +13,7 @@ import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests TLS with host names that contain underscores, such as those that Docker Compose creates.
  */
 @Timeout(60)
+@Slow
 class UnderscoreHostTest {
   private static final String HOST = "shop_etcd_1";
   private static final String NEW_KEY =

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * also asks the JDK's resolver, which in this module's tests reads only a hosts file.
  */
 @Timeout(120)
+@Slow
 class DnsOutageRecoveryTest {
   private static final String HOST = "m0.etcd.test";
 

@@ -19,6 +19,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * wrong or unavailable.
  */
 @Timeout(30)
+@Slow
 class RotatingCredentialsTest {
   private static final Rpc<RangeRequest, RangeResponse> GET = Rpcs.Kv.GET;
 

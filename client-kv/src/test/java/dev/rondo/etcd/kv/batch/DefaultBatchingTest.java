@@ -17,6 +17,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests on simulated time which calls a client batches if the application has made no choice. */
+@Slow
 class DefaultBatchingTest {
   private static final int CALLERS = 64;
   private static final Duration CPU_PER_REQUEST = Duration.ofNanos(500_000);

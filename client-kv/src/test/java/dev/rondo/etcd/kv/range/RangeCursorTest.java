@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.range.RangeCursor.Response;
 import dev.rondo.etcd.kv.range.RangeCursor.Round;
+import dev.rondo.etcd.testing.Slow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Reads sorted lists of keys with a cursor, and counts the work that this would cause in etcd. */
+@Slow
 class RangeCursorTest {
   private static final PageSize SIZE = PageSize.first(PageSize.MAX_LOADED_KEYS);
   private static final PageSize FULL_SIZE =
