@@ -18,8 +18,9 @@
   <properties>
     <documentation.phase>none</documentation.phase>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <quick.forks>2</quick.forks>
     <slow.forks>2</slow.forks>
+    <!-- The tests of the test bed itself are left to the CI build. -->
+    <quick.tags>smoke</quick.tags>
   </properties>
 
   <dependencies>

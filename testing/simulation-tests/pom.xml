@@ -18,6 +18,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- mvn verify runs only the first seeds. -->
+    <quick.tags>smoke</quick.tags>
   </properties>
 
   <dependencies>

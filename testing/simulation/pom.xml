@@ -19,6 +19,7 @@
     <documentation.phase>none</documentation.phase>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <quick.tags>smoke</quick.tags>
   </properties>
 
   <dependencies>

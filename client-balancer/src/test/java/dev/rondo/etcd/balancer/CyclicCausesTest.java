@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that calls and connection attempts end if user code throws a cyclic chain of causes. */
 @Timeout(60)
+@Slow
 class CyclicCausesTest {
   private static <T extends Exception> T cyclic(T failure) {
     failure.initCause(new IOException("the cause", failure));

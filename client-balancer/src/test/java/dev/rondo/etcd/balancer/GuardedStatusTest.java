@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests members that return their status only to authenticated users, as new versions of etcd do.
  */
 @Timeout(60)
+@Slow
 class GuardedStatusTest {
   private static final long CLUSTER = 0x1234;
 

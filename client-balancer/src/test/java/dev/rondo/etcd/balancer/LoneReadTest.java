@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(30)
 @Measured
+@Slow
 class LoneReadTest {
   private final ScriptedServer slow = ScriptedServer.start();
   private final ScriptedServer fine = ScriptedServer.start();

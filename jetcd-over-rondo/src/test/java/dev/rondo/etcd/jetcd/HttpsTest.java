@@ -10,6 +10,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.JdkTrustStore;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.Wiretap;
 import dev.rondo.etcd.testing.dns.DnsRecords;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code https} means TLS even if the builder has no {@code sslContext}. */
 @Timeout(60)
+@Slow
 class HttpsTest {
   private static final String SECRET = "s3cret-sesame";
   private static final ByteSequence KEY = ScriptedMember.KEY;

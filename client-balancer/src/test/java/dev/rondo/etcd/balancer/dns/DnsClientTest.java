@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
+@Slow
 class DnsClientTest {
   private static final String HOST = "m0.etcd.test";
 

@@ -18,6 +18,7 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.Wiretap;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * host is a name that the test's DNS server resolves to the loopback address.
  */
 @Timeout(60)
+@Slow
 class PlaintextCredentialsTest {
   private static final String SECRET = "s3cret-sesame";
   private static final String HOST = "etcd.test";

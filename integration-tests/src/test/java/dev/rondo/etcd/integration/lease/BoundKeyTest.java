@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
-@Smoke
 class BoundKeyTest {
   private static final Duration TTL = ofSeconds(60);
 
@@ -55,6 +54,7 @@ class BoundKeyTest {
   }
 
   @Test
+  @Smoke
   void restoresDeletedKeysThroughTheGrpcProxy() {
     int count = Lengths.of(50, 5_000);
     try (var cluster = backend.cluster().start();

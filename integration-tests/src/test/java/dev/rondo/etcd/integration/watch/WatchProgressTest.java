@@ -14,7 +14,6 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
-@Smoke
 class WatchProgressTest {
   private static final String OFTEN = "--experimental-watch-progress-notify-interval=100ms";
 

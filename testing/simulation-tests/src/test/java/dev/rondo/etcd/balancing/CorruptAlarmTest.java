@@ -37,7 +37,6 @@ import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +49,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time how soon a client avoids a corrupt member, and what the check costs. */
-@Slow
 class CorruptAlarmTest {
   /** The interval between two checks, and the time for the response. */
   private static final Duration ONE_CHECK = ofMillis(5_100);

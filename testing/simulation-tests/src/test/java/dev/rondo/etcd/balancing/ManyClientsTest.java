@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancing.SimulatedReaders.Period;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time that fifty clients do not herd or swing. Their reads queue for CPU. */
-@Slow
 @FullRun.Scenarios
 class ManyClientsTest {
   private static final Duration STEP = ofMillis(500);

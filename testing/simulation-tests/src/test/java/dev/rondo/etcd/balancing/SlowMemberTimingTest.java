@@ -16,7 +16,6 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests on simulated time which members the default policy avoids, and how soon. */
 @ParameterizedClass(name = "seed {0}")
 @MethodSource("seeds")
-@Slow
 class SlowMemberTimingTest {
   enum Slowness {
     LATE_BY_30_MS(member -> member.delayClients(ofMillis(30))),

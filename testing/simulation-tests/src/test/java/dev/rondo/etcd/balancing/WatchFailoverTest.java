@@ -16,7 +16,6 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ParameterizedClass(name = "{0}")
 @EnumSource
-@Slow
 class WatchFailoverTest {
   private static final int MOMENTS = 12;
 

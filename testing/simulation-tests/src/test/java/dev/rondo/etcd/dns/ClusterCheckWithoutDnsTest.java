@@ -16,7 +16,6 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.testing.Slow;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time which cluster the client uses while DNS is slow or failing. */
-@Slow
 class ClusterCheckWithoutDnsTest {
   @AutoClose private final DnsScenario scenario = new DnsScenario();
   private final SimulatedCluster cluster = scenario.cluster;

@@ -13,7 +13,6 @@ import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.SimulatedFront;
-import dev.rondo.etcd.testing.Slow;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time at which of a name's addresses the client looks for a missing member. */
-@Slow
 class AddressChoiceTest {
   private static SimulatedCluster cluster(int seed, int members) {
     return new SimulatedCluster(new EventLoop(seed), setup(members));

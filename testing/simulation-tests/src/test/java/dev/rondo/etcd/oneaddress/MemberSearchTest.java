@@ -24,7 +24,6 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.simulation.network.SimulatedFront;
-import dev.rondo.etcd.testing.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time which members a client finds behind one address, and at what cost. */
-@Slow
 class MemberSearchTest {
   private SimulatedCluster cluster = new SimulatedCluster(1);
   private final List<Client> clients = new ArrayList<>();

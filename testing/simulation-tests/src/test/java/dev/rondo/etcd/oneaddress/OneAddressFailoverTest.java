@@ -12,7 +12,6 @@ import dev.rondo.etcd.oneaddress.IdleApplication.Role;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
-import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares on simulated time what faults cost with one address and with three endpoints. */
-@Slow
 class OneAddressFailoverTest {
   private static final Duration MARGIN = ofMillis(300);
 

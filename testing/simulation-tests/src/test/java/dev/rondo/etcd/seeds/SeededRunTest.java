@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
  * Tests that seeds can be trusted: they repeat, they reach all faults, and a failure says how to
  * replay it.
  */
-@Slow
 @FullRun.Scenarios
 class SeededRunTest {
   @Test

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.seeds;
 
-import dev.rondo.etcd.testing.Slow;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -12,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the whole client under faults that are drawn from seeds. {@code -Drondo.seed=7} replays one
  * seed, and {@code -Drondo.seeds=1..100000} runs others than the usual ones.
  */
-@Slow
 class SeedsTest {
   private static final String USUAL = "1..100";
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TemporaryFolder;
 import dev.rondo.etcd.testing.program.OutsideProgram;
 import dev.rondo.etcd.testing.run.FullRun;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@Slow
 @FullRun.Scenarios
 class EtcdClusterTest {
   private final EtcdBackend backend = EtcdBackend.any();

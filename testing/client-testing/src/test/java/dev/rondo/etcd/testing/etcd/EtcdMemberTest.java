@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.net.Socket;
@@ -15,7 +14,6 @@ import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-@Slow
 @FullRun.Scenarios
 class EtcdMemberTest {
   private static final Duration LATE = Duration.ofMillis(200);

@@ -3,7 +3,6 @@ package dev.rondo.etcd.testing.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.etcd.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-@Slow
 class GrpcProxyTest {
   private final StatusProbe probe = new StatusProbe(Optional.empty());
 

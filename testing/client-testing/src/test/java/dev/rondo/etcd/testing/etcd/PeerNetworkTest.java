@@ -4,7 +4,6 @@ import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.OutsideProgram;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.net.NetworkInterface;
@@ -12,7 +11,6 @@ import java.net.SocketException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-@Slow
 @FullRun.Scenarios
 class PeerNetworkTest {
   @Test

@@ -2,7 +2,6 @@ package dev.rondo.etcd.testing.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.util.ArrayList;
 import java.util.Queue;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Slow
 @FullRun.Heavy
 class ManyThreadsTest {
   private static final int THREADS = 8;

@@ -2,13 +2,11 @@ package dev.rondo.etcd.testing.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.Slow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the check of batches with random histories of a correct server, and of faulty ones. */
-@Slow
 class RandomBatchesTest {
   private static final Verdict LINEARIZABLE = new Verdict.Linearizable();
   private static final int SEEDS = 5;

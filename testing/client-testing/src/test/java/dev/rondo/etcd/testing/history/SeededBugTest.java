@@ -2,12 +2,10 @@ package dev.rondo.etcd.testing.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Slow
 @FullRun.Scenarios
 class SeededBugTest {
   private static final int SEEDS = 20;
