@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.Smoke;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,7 @@ class WatchProgressTest {
   }
 
   @Test
+  @Smoke
   void repeatsNoEventsAndKeepsProgressCorrectAfterMemberRestarts() {
     watch(options -> {});
     put(prefix + "0");
