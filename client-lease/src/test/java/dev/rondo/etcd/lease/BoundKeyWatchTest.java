@@ -74,6 +74,21 @@ class BoundKeyWatchTest {
     assertThat(other.get(KEY)).isPresent();
   }
 
+  @Test
+  void theApplicationsWatchesDoNotShareTheStreamOfBoundKeys() {
+    GrpcTuning recording = GrpcTuning.builder().interceptor(delayingWatches(ofSeconds(1))).build();
+    Connection connection = cluster.connect(process, Connection.builder().grpc(recording));
+    var lease = LeaseClient.over(connection).selfHealing(ofMinutes(1));
+    lease.bind("first", "");
+    lease.bind("second", "");
+    cluster.advance(ofSeconds(3));
+
+    KvClient.over(connection).watch("other", batch -> {});
+
+    assertThat(watchStreams).hasSize(3);
+    assertThat(watchStreams.get(0)).isSameAs(watchStreams.get(1)).isNotSameAs(watchStreams.get(2));
+  }
+
   private ClientInterceptor delayingWatches(Duration delay) {
     return new ClientInterceptor() {
       @Override

@@ -135,12 +135,14 @@ final class WatchManager implements AutoCloseable {
   void assign(ResumableWatch watch) {
     OversizedMessageSearch.IsolatedGroup group = oversizedMessages.group(watch);
     for (WatchStream stream : streams) {
-      if (stream.hasRoom(group)) {
+      if (stream.hasRoom(watch, group)) {
         stream.add(watch);
         return;
       }
     }
-    WatchStream opened = new WatchStream(this, calls.avoiding(reopener.avoided()), group);
+    WatchStream opened =
+        new WatchStream(
+            this, calls.avoiding(reopener.avoided()), group, watch.delivery().isForHints());
     streams.add(opened);
     opened.add(watch);
   }
@@ -289,11 +291,12 @@ final class WatchManager implements AutoCloseable {
    * apart.
    */
   void staleChanged(WatchStream changed) {
-    boolean isAnyStale = streams.stream().anyMatch(WatchStream::isStale);
+    boolean isAnyStale =
+        streams.stream().anyMatch(stream -> stream.isStale() && !stream.isForHints());
     boolean isRecent =
         staleLoggedAt.isPresent()
             && calls.scheduler().since(staleLoggedAt.getAsLong()).toMinutes() < 5;
-    if (isAnyStale && !isStaleLogged && !isRecent && !watches.list().isEmpty()) {
+    if (isAnyStale && !isStaleLogged && !isRecent) {
       isStaleLogged = true;
       staleLoggedAt = OptionalLong.of(now());
       log.warn(

@@ -75,6 +75,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   private final WatchManager manager;
+  private final boolean isForHints;
   private final RpcStream<WatchRequest> rpc;
   private final WatchCreations creations = new WatchCreations();
   private final Map<Long, Created> created = new HashMap<>(); // by the server's watch ID
@@ -99,10 +100,16 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    *
    * @param group the isolated group of watches for which this stream is reserved; null for a stream
    *     that serves watches that are not isolated
+   * @param isForHints whether this stream serves only watches with a {@link HintListener}, or only
+   *     others
    */
   WatchStream(
-      WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable IsolatedGroup group) {
+      WatchManager manager,
+      Calls calls,
+      OversizedMessageSearch.@Nullable IsolatedGroup group,
+      boolean isForHints) {
     this.manager = manager;
+    this.isForHints = isForHints;
     this.group = group;
     this.creationTimers = new CreationTimers(manager.tasks(), creations, this);
     int limit = Math.min(MAX_UNFRAGMENTED_BYTES, calls.affordableResponseBytes());
@@ -116,11 +123,18 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   /**
-   * Returns whether the stream accepts another watch from the given isolated group. Pass null for a
-   * watch that is not isolated.
+   * Returns whether the stream accepts {@code watch}, which is in the given isolated group. Pass
+   * null for a watch that is not isolated.
    */
-  boolean hasRoom(OversizedMessageSearch.@Nullable IsolatedGroup of) {
-    return state == State.OPEN && of == group && live < MAX_WATCHES;
+  boolean hasRoom(ResumableWatch watch, OversizedMessageSearch.@Nullable IsolatedGroup of) {
+    return state == State.OPEN
+        && of == group
+        && watch.delivery().isForHints() == isForHints
+        && live < MAX_WATCHES;
+  }
+
+  boolean isForHints() {
+    return isForHints;
   }
 
   @Override
