@@ -45,7 +45,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(120)
 class CertificatesLikeEtcdctlTest {
-  private static final Pattern TLS_ERROR = Pattern.compile("handshake failed|remote error: tls");
+
+  /** If the server rejects the client's certificate, etcdctl 3.4 logs only that it has closed. */
+  private static final Pattern TLS_ERROR =
+      Pattern.compile("handshake failed|remote error: tls|transport is closing");
+
   private static final String ALTERNATIVE_NAMES = "2.5.29.17";
   private static final String NAME_CONSTRAINTS = "2.5.29.30";
   private static final String UNKNOWN_EXTENSION = "1.3.6.1.4.1.32473.1"; // reserved for examples
