@@ -17,6 +17,7 @@ import dev.rondo.etcd.integration.jetcd.program.Recorder;
 import dev.rondo.etcd.jetcd.RondoJetcd;
 import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.testing.EventLoss;
+import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.etcd.Etcdctl;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -280,6 +281,28 @@ class JetcdLockTest {
       isLosing.set(false);
 
       awaitQueueOf(0);
+    }
+  }
+
+  @Test
+  void anExactlyOnceLockIsAcquiredAlthoughItsResponseAndItsSlotWereLost() {
+    AtomicInteger txns = new AtomicInteger(); // the slot's creation, the key's put, and its retry
+    var losing =
+        new LostResponses(
+            method -> {
+              int number = method.equals("Txn") ? txns.incrementAndGet() : 0;
+              if (number == 3) {
+                etcd.kv()
+                    .compact(
+                        etcd.kv().delete(KeyRange.prefix("_rondo/slots/")).header().revision());
+              }
+              return number == 2;
+            });
+    try (var property = SystemProperty.set("rondo.jetcd.exactlyOnce", "true");
+        Client other = builder().interceptor(losing).build()) {
+      other.getLockClient().lock(lock, lease()).join();
+
+      assertThat(queueLength()).isOne();
     }
   }
 

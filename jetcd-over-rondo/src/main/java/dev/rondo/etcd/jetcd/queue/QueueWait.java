@@ -195,7 +195,9 @@ final class QueueWait {
       fail(failure);
       return;
     }
-    if (known.code().category() != Code.Category.RETRY_LATER) {
+    // The put does nothing if the key exists, so repeating it settles what a lost slot leaves open.
+    boolean isSlotLost = known.code() == Code.SLOT_LOST || known.code() == Code.RESULT_LOST;
+    if (known.code().category() != Code.Category.RETRY_LATER && !isSlotLost) {
       failCallers(failure);
       hasNewCaller = false;
       if (mayHavePut || known.outcome() == WriteOutcome.UNKNOWN) {
