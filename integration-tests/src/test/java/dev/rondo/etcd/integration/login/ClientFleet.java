@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.login;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -130,7 +131,11 @@ final class ClientFleet implements AutoCloseable {
   void awaitWorking(Guarded guarded) {
     awaitedValue = UUID.randomUUID().toString();
     waiting.addAll(names);
-    var firstReads = idle.stream().map(etcd -> etcd.kv().async().get(KEY)).toList();
+    // With the default timeout, these reads would be a time limit even in a run that is not timed.
+    var firstReads =
+        idle.stream()
+            .map(etcd -> etcd.kv().with(call -> call.timeout(PATIENCE)).async().get(KEY))
+            .toList();
     try (Etcd root = guarded.root()) {
       root.kv().with(call -> call.idempotent(true)).put(KEY, awaitedValue);
     }
