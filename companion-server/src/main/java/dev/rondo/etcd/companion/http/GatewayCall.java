@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to the JSON gateway, which looks like a gRPC call to its service.
@@ -22,13 +23,14 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
 
   private final MethodDescriptor<Message, Message> rpc; // as generated
   private final MethodDescriptor<RequestT, ResponseT> served; // with the server's marshallers
-  private final JsonRequests requests;
+  private final IncomingRequest request;
   private final GatewayResponse response;
   private final MemoryAccount memory;
   private final Executor loop;
   private final AtomicLong unsentBytes = new AtomicLong();
   private volatile boolean cancelled;
   private Listener<RequestT> listener = new Listener<>() {};
+  private @Nullable JsonRequests requests; // only while the body is read: its buffers take 11 KB
   private boolean halfClosed;
   private boolean ended;
 
@@ -40,7 +42,7 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
     this.rpc = rpc;
     this.served = served;
     this.memory = request.memory();
-    this.requests = new JsonRequests(rpc, request);
+    this.request = request;
     this.response = new GatewayResponse(writer, rpc.getType().serverSendsOneMessage());
     this.loop = writer.loop();
   }
@@ -65,15 +67,20 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
   private void deliver(int count) {
     try {
       for (int i = 0; i < count && !halfClosed; i++) {
+        if (requests == null) {
+          requests = new JsonRequests(rpc, request);
+        }
         var next = requests.next();
         if (next.isPresent()) {
           listener.onMessage(served.parseRequest(rpc.streamRequest(next.get())));
         } else {
           halfClosed = true;
+          requests = null;
           listener.onHalfClose();
         }
       }
     } catch (StatusException malformed) {
+      requests = null;
       fail(malformed.getStatus());
     }
   }
