@@ -76,6 +76,7 @@ public final class Application {
   private int stepsUnderWay;
 
   private boolean isClosed;
+  private boolean isClusterForeign; // its new ID is not accepted yet, so streams must leave it
 
   public Application(RunContext run, boolean isExactlyOnce) {
     this.run = run;
@@ -131,6 +132,7 @@ public final class Application {
     loop.note(process, event);
     run.reach(event.getClass().getSimpleName());
     if (event instanceof ConnectionEvent.ClusterChanged) {
+      isClusterForeign = false;
       progress.outages().clientSwitched();
     }
     run.check(!(event instanceof ConnectionEvent.ChannelReplaced), "gRPC has given up its channel");
@@ -141,7 +143,7 @@ public final class Application {
         process);
     if (event instanceof ConnectionEvent.Disconnected dropped && !isClosed) {
       harm.checkDropped(dropped);
-    } else if (event instanceof ConnectionEvent.Rotated moved && !isClosed) {
+    } else if (event instanceof ConnectionEvent.Rotated moved && !isClosed && !isClusterForeign) {
       harm.checkMoved(moved);
     }
   }
@@ -306,6 +308,7 @@ public final class Application {
   /** Logs what a restore means for this client. */
   public void clusterRestored() {
     if (run.hasNewClusterId()) {
+      isClusterForeign = true;
       progress.outages().clusterIdChanged();
     }
     if (mustRefuseCluster()) {
