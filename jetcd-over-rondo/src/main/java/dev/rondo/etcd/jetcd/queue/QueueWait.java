@@ -216,7 +216,9 @@ final class QueueWait {
     mayHavePut |= known.code().outcome() == WriteOutcome.NOT_APPLIED;
     if (known.outcome() == WriteOutcome.UNKNOWN) {
       mayHavePut = true;
-      removals.putUnanswered(key);
+      if (!isSlotLost) { // without its slot, the put cannot be applied later
+        removals.putUnanswered(key);
+      }
     } else if (!context.isWaitForReady() || known instanceof MisconfigurationException) {
       failCallers(failure);
     }
