@@ -14,6 +14,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrantResponse;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Slow
 class SelfHealingLeaseTest {
   private static final Duration TTL = ofSeconds(1);
   private static final Bytes KEY = Bytes.utf8("workers/7");

@@ -16,6 +16,7 @@ import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests certificates and passwords in the various formats in which tools and people save them. */
 @Timeout(60)
+@Slow
 class SavedCertificatesTest {
   @TempDir private static Path folder;
   @AutoClose private static final Certificates OTHERS = Certificates.create();
