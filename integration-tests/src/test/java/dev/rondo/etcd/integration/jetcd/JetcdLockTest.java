@@ -270,6 +270,33 @@ class JetcdLockTest {
   }
 
   @Test
+  void theSearchForALatePutLeavesAnotherCandidateWithTheSameLease() throws Exception {
+    long lease = lease();
+    AtomicBoolean isLosing = new AtomicBoolean(true);
+    SentTransactions sent = new SentTransactions();
+    var losing = new LostResponses(method -> method.equals("Txn") && isLosing.getAndSet(false));
+    try (Client other = builder().interceptor(sent, losing).build()) {
+      leadAndResign(other, lock, lease);
+      client.getElectionClient().campaign(lock, lease, ByteSequence.from("second", UTF_8)).get();
+
+      // A search visits the keys in order, so the removal of a later key shows that it has passed.
+      int laterPut = sent.all.size();
+      isLosing.set(true);
+      leadAndResign(other, ByteSequence.from("later-" + name, UTF_8), lease);
+      assertThat(applyLate(sent.all.get(laterPut))).isTrue();
+      await().until(() -> etcd.kv().get(KeyRange.prefix("later-" + name)).count() == 0);
+
+      assertThat(queueLength()).isOne();
+    }
+  }
+
+  private static void leadAndResign(Client candidate, ByteSequence election, long lease) {
+    Election elections = candidate.getElectionClient();
+    ByteSequence proposal = ByteSequence.from("first", UTF_8);
+    elections.resign(elections.campaign(election, lease, proposal).join().getLeader()).join();
+  }
+
+  @Test
   void aCancelledLockWhoseResponseWasLostLeavesTheQueue() {
     AtomicBoolean isLosing = new AtomicBoolean(true);
     var losing = new LostResponses(method -> method.equals("Txn") && isLosing.get());

@@ -10,6 +10,7 @@ import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *       conditional on the key's create revision.
  *   <li>A delayed put could recreate a key that no caller wants, which would block the queue. After
  *       a put that got no response, this class therefore looks for the deleted key from time to
- *       time, and deletes it again if it reappears.
+ *       time, and deletes it again if it reappears with the value of that put. With another value,
+ *       the key belongs to another client that uses the same lease.
  * </ul>
  */
 final class KeyRemovals {
@@ -38,7 +40,8 @@ final class KeyRemovals {
   /** The deletions that are in progress. These futures never fail. */
   private final Map<Bytes, CompletableFuture<?>> removals = new HashMap<>();
 
-  private final Map<Bytes, Integer> unansweredPuts = new HashMap<>();
+  /** The values of the puts that may still be applied, by key. */
+  private final Map<Bytes, List<Bytes>> unansweredPuts = new HashMap<>();
 
   /**
    * The keys that should not exist, but that a delayed put may recreate. Each value is an object
@@ -55,13 +58,15 @@ final class KeyRemovals {
   }
 
   /** Records that a put of {@code key} got no response, and may still be applied. */
-  void putUnanswered(Bytes key) {
-    unansweredPuts.merge(key, 1, Integer::sum);
+  void putUnanswered(Bytes key, Bytes value) {
+    List<Bytes> values = unansweredPuts.computeIfAbsent(key, absent -> new ArrayList<>());
+    values.add(value);
     context.after(
         LatePutSearch.PERIOD,
         () -> {
-          if (unansweredPuts.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1)
-              == null) {
+          values.remove(value);
+          if (values.isEmpty()) {
+            unansweredPuts.remove(key);
             unwanted.remove(key);
           }
         });
@@ -102,9 +107,15 @@ final class KeyRemovals {
       AsyncKvClient kv, Bytes key, @Nullable Revision created) {
     CompletableFuture<Revision> known =
         created == null ? createRevision(kv, key) : CompletableFuture.completedFuture(created);
+    return removeIf(kv, key, known.thenApply(Compare.createRevision(key)::isEqualTo));
+  }
+
+  private CompletableFuture<ResponseHeader> removeIf(
+      AsyncKvClient kv, Bytes key, CompletableFuture<Compare> condition) {
     CompletableFuture<TxnResult> removal =
-        known.thenCompose(
-            revision -> kv.with(call -> call.idempotent(true)).txn(deletion(key, revision)));
+        condition.thenCompose(
+            compare ->
+                kv.with(call -> call.idempotent(true)).txn(Txn.when(compare).then(Op.delete(key))));
     CompletableFuture<?> all =
         CompletableFuture.allOf(earlier(key), removal).handle((none, failure) -> null);
     removals.put(key, all);
@@ -118,10 +129,6 @@ final class KeyRemovals {
   private static CompletableFuture<Revision> createRevision(AsyncKvClient kv, Bytes key) {
     return kv.get(key)
         .thenApply(found -> found.map(KeyValue::createRevision).orElse(Revision.NONE));
-  }
-
-  private static Txn deletion(Bytes key, Revision created) {
-    return Txn.when(Compare.createRevision(key).isEqualTo(created)).then(Op.delete(key));
   }
 
   private CompletableFuture<?> earlier(Bytes key) {
@@ -157,13 +164,29 @@ final class KeyRemovals {
     if (period == null || removals.containsKey(key)) {
       return CompletableFuture.completedFuture(null);
     }
-    return createRevision(context.kvForRechecks(), key)
+    return context
+        .kvForRechecks()
+        .get(key)
         .thenAccept(
-            created -> {
-              if (!created.equals(Revision.NONE) && period.equals(unwanted.get(key))) {
-                var unused = remove(context.kvWithoutTimeout(), key, created);
+            found -> {
+              if (period.equals(unwanted.get(key))) {
+                found.filter(this::isLatePut).ifPresent(this::removeUnlessRewritten);
               }
             })
         .exceptionally(failure -> null); // the next search reads the key again
+  }
+
+  private boolean isLatePut(KeyValue found) {
+    return found.version() == 1
+        && unansweredPuts.getOrDefault(found.key(), List.of()).contains(found.value());
+  }
+
+  private void removeUnlessRewritten(KeyValue found) {
+    Compare isUnchanged = Compare.modRevision(found.key()).isEqualTo(found.modRevision());
+    var unused =
+        removeIf(
+            context.kvWithoutTimeout(),
+            found.key(),
+            CompletableFuture.completedFuture(isUnchanged));
   }
 }

@@ -166,7 +166,8 @@ final class QueueWait {
       return;
     }
     epoch = context.store().epoch();
-    Op put = Op.put(key, value == null ? Bytes.EMPTY : value, options -> options.lease(lease));
+    Bytes sent = value == null ? Bytes.EMPTY : value;
+    Op put = Op.put(key, sent, options -> options.lease(lease));
     Txn txn =
         Txn.when(Compare.missing(key))
             .then(newest(Revision.NONE, 1), put, Op.get(key))
@@ -174,7 +175,11 @@ final class QueueWait {
     // Without waitForReady, a timeout is reported to the callers, so it must be the timeout that
     // the application has configured.
     AsyncKvClient kv = context.isWaitForReady() ? context.kv() : context.kvWithTimeout();
-    send(kv.with(call -> call.queueUpdate(true)), txn, this::joined, this::notJoined);
+    send(
+        kv.with(call -> call.queueUpdate(true)),
+        txn,
+        this::joined,
+        failure -> notJoined(failure, sent));
   }
 
   private void joined(TxnResult result) {
@@ -190,7 +195,7 @@ final class QueueWait {
     }
   }
 
-  private void notJoined(Throwable failure) {
+  private void notJoined(Throwable failure, Bytes sent) {
     if (!(failure instanceof EtcdException known)) {
       fail(failure);
       return;
@@ -217,7 +222,7 @@ final class QueueWait {
     if (known.outcome() == WriteOutcome.UNKNOWN) {
       mayHavePut = true;
       if (!isSlotLost) { // without its slot, the put cannot be applied later
-        removals.putUnanswered(key);
+        removals.putUnanswered(key, sent);
       }
     } else if (!context.isWaitForReady() || known instanceof MisconfigurationException) {
       failCallers(failure);
