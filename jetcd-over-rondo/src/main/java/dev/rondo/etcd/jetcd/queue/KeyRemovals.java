@@ -73,6 +73,13 @@ final class KeyRemovals {
   }
 
   /**
+   * Records that a key which no caller wants does not exist, although a put may still create it.
+   */
+  void foundAbsent(Bytes key) {
+    searchAfter(CompletableFuture.completedFuture(true), key);
+  }
+
+  /**
    * Stops treating {@code key} as unwanted, and runs {@code task} when all pending deletions of
    * that key have finished. The task can then put or read the key without racing with those
    * deletions.
@@ -120,9 +127,7 @@ final class KeyRemovals {
         CompletableFuture.allOf(earlier(key), removal).handle((none, failure) -> null);
     removals.put(key, all);
     var unused = all.thenRun(() -> removals.remove(key, all));
-    if (unansweredPuts.containsKey(key) && !isClosed) {
-      searchAfter(removal, key);
-    }
+    searchAfter(removal.thenApply(TxnResult::succeeded), key);
     return removal.thenApply(TxnResult::header);
   }
 
@@ -136,13 +141,16 @@ final class KeyRemovals {
   }
 
   /** A deletion that has not succeeded has left the key of a later acquisition, which must stay. */
-  private void searchAfter(CompletableFuture<TxnResult> removal, Bytes key) {
+  private void searchAfter(CompletableFuture<Boolean> isGone, Bytes key) {
+    if (!unansweredPuts.containsKey(key) || isClosed) {
+      return;
+    }
     Object period = new Object();
     unwanted.put(key, period);
     var unused =
-        removal.whenComplete(
-            (deleted, failure) -> {
-              if (deleted == null || !deleted.succeeded()) {
+        isGone.whenComplete(
+            (gone, failure) -> {
+              if (gone == null || !gone) {
                 unwanted.remove(key, period);
               } else if (!isClosed) {
                 latePuts.start();
