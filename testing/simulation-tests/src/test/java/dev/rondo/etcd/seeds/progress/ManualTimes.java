@@ -93,6 +93,12 @@ final class ManualTimes {
    */
   private static final int REQUESTS = 4;
 
+  /**
+   * The simulation: the leases that share a stream with the steady ones, and so queue with them at
+   * a slow member. They are the session's, the slots' and a short-lived one.
+   */
+  private static final int OTHER_LEASES = 3;
+
   /** decisions/writes.md: a write searches the history of a slot that was taken from it. */
   private static final int LOST_SLOT_REQUESTS = 10;
 
@@ -310,7 +316,8 @@ final class ManualTimes {
       case SILENT -> DISCONNECT + REOPEN;
       case ISOLATED, HUNG -> LATE_RENEWAL;
       case BEHIND, SLOW_DISK, LATE ->
-          ofSlowMember(fault) + (client.load().leases() - 1) * fault.delay().toMillis();
+          ofSlowMember(fault)
+              + (client.load().leases() - 1 + OTHER_LEASES) * fault.delay().toMillis();
       case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;
       default -> ofRead(fault);
     };
