@@ -270,33 +270,6 @@ class JetcdLockTest {
   }
 
   @Test
-  void aPutThatIsAppliedAfterItsLockHasFailedIsUndone() {
-    long lease = lease();
-    AtomicInteger txns = new AtomicInteger();
-    SentTransactions sent = new SentTransactions();
-    var losing =
-        new LostResponses(
-            method -> {
-              int number = method.equals("Txn") ? txns.incrementAndGet() : 0;
-              if (number
-                  == 2) { // The client looks for the key, as if the put were still on its way.
-                etcd.kv().delete(KeyRange.prefix(name));
-              }
-              return number == 1;
-            },
-            Status.UNKNOWN);
-    try (Client other = builder().interceptor(sent, losing).build()) {
-      assertThatThrownBy(() -> other.getLockClient().lock(lock, lease).join())
-          .hasMessageContaining("UNKNOWN");
-      await().until(() -> sent.all.size() > 1);
-
-      assertThat(applyLate(sent.all.get(0))).isTrue();
-
-      awaitQueueOf(0);
-    }
-  }
-
-  @Test
   void theSearchForALatePutLeavesAnotherCandidateWithTheSameLease() throws Exception {
     long lease = lease();
     AtomicBoolean isLosing = new AtomicBoolean(true);

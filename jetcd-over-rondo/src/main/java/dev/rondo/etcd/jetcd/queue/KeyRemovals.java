@@ -73,13 +73,6 @@ final class KeyRemovals {
   }
 
   /**
-   * Records that a key which no caller wants does not exist, although a put may still create it.
-   */
-  void foundAbsent(Bytes key) {
-    searchAfter(CompletableFuture.completedFuture(true), key);
-  }
-
-  /**
    * Stops treating {@code key} as unwanted, and runs {@code task} when all pending deletions of
    * that key have finished. The task can then put or read the key without racing with those
    * deletions.
@@ -127,7 +120,9 @@ final class KeyRemovals {
         CompletableFuture.allOf(earlier(key), removal).handle((none, failure) -> null);
     removals.put(key, all);
     var unused = all.thenRun(() -> removals.remove(key, all));
-    searchAfter(removal.thenApply(TxnResult::succeeded), key);
+    if (unansweredPuts.containsKey(key) && !isClosed) {
+      searchAfter(removal, key);
+    }
     return removal.thenApply(TxnResult::header);
   }
 
@@ -141,16 +136,13 @@ final class KeyRemovals {
   }
 
   /** A deletion that has not succeeded has left the key of a later acquisition, which must stay. */
-  private void searchAfter(CompletableFuture<Boolean> isGone, Bytes key) {
-    if (!unansweredPuts.containsKey(key) || isClosed) {
-      return;
-    }
+  private void searchAfter(CompletableFuture<TxnResult> removal, Bytes key) {
     Object period = new Object();
     unwanted.put(key, period);
     var unused =
-        isGone.whenComplete(
-            (gone, failure) -> {
-              if (gone == null || !gone) {
+        removal.whenComplete(
+            (deleted, failure) -> {
+              if (deleted == null || !deleted.succeeded()) {
                 unwanted.remove(key, period);
               } else if (!isClosed) {
                 latePuts.start();

@@ -202,9 +202,6 @@ final class QueueWait {
     }
     // The put does nothing if the key exists, so repeating it settles what a lost slot leaves open.
     boolean isSlotLost = known.code() == Code.SLOT_LOST || known.code() == Code.RESULT_LOST;
-    if (known.outcome() == WriteOutcome.UNKNOWN && !isSlotLost) {
-      removals.putUnanswered(key, sent); // without its slot, a put cannot be applied later
-    }
     if (known.code().category() != Code.Category.RETRY_LATER && !isSlotLost) {
       failCallers(failure);
       hasNewCaller = false;
@@ -224,6 +221,9 @@ final class QueueWait {
     mayHavePut |= known.code().outcome() == WriteOutcome.NOT_APPLIED;
     if (known.outcome() == WriteOutcome.UNKNOWN) {
       mayHavePut = true;
+      if (!isSlotLost) { // without its slot, the put cannot be applied later
+        removals.putUnanswered(key, sent);
+      }
     } else if (!context.isWaitForReady() || known instanceof MisconfigurationException) {
       failCallers(failure);
     }
@@ -232,12 +232,9 @@ final class QueueWait {
 
   /**
    * Handles the read that follows a failed put. The callers have been told of the failure, but the
-   * put may have created the key anyway, or may still do so, and the key then needs to be deleted.
+   * put may have created the key anyway, and the key then needs to be deleted.
    */
   private void foundLeftover(TxnResult result) {
-    if (result.get(0).kvs().isEmpty()) {
-      removals.foundAbsent(key);
-    }
     for (KeyValue own : result.get(0).kvs()) {
       created = own.createRevision();
       isRemovable |= created.compareTo(newestHeld) > 0;
