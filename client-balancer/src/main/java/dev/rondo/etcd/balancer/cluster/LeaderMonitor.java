@@ -102,10 +102,12 @@ public final class LeaderMonitor {
     if (!wasTermKnown || !report.hasLeaderInfo()) {
       checkTermsOfResponses();
     }
+    // After an outage the tracker starts over, but the same term and leader are no election.
+    boolean isSameLeader = report.term() == tracker.term() && report.leaderId() == leaderId();
     if (!tracker.reportReceived(report)) {
       return;
     }
-    if (wasTermKnown) {
+    if (wasTermKnown && !isSameLeader) {
       health.leaderChanged(report.leaderId() != 0); // before the waiting writes are released
       // The leader must confirm its role. At startup, all members are probed anyway.
       members.get().filter(other -> !report.equals(other.report())).forEach(this::probe);

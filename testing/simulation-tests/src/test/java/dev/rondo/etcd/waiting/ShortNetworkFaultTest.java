@@ -25,9 +25,12 @@ class ShortNetworkFaultTest {
   private SimulatedProcess process;
   @AutoClose private Etcd etcd;
 
+  private static ClusterSetup setup(int members) {
+    return new ClusterSetup("3.7.4", members, Integer.MAX_VALUE, Optional.empty());
+  }
+
   private void start(int members, long seed) {
-    var setup = new ClusterSetup("3.7.4", members, Integer.MAX_VALUE, Optional.empty());
-    cluster = new SimulatedCluster(new EventLoop(seed), setup);
+    cluster = new SimulatedCluster(new EventLoop(seed), setup(members));
     process = cluster.newProcess();
     etcd = process.connect(Etcd.builder());
     cluster.advance(ofSeconds(1));
@@ -48,6 +51,22 @@ class ShortNetworkFaultTest {
   @CsvSource({"3, 800", "3, 2500", "3, 3500", "3, 4500", "3, 6000", "1, 3500", "1, 4500"})
   void noPutFailsInANetworkOutage(int members, int millis) {
     start(members, 1);
+    TimedPuts puts = startPuts(ofMillis(100));
+
+    loseNetworkFor(ofMillis(millis));
+
+    assertThat(puts.stop()).isEmpty();
+  }
+
+  /** The client disconnects from all members, and must not take their reports for an election. */
+  @ParameterizedTest
+  @ValueSource(ints = {3_500, 4_500, 6_000})
+  void noPutFailsInANetworkOutageWithoutAConnectionToTheLeader(int millis) {
+    cluster = new SimulatedCluster(new EventLoop(1), setup(3));
+    process = cluster.newProcess();
+    process.link(cluster.leader()).block();
+    etcd = process.connect(Etcd.builder());
+    cluster.advance(ofSeconds(1));
     TimedPuts puts = startPuts(ofMillis(100));
 
     loseNetworkFor(ofMillis(millis));
