@@ -123,7 +123,8 @@ class OversizedProbeResponseTest {
 
   /**
    * The child process. It prints why the client rejected the member list, and how long after
-   * connecting that happened.
+   * connecting that happened. On a busy machine, a new JVM's first read of the list can time out,
+   * so the process waits for a read that ends otherwise.
    */
   static final class FollowingClient {
     private FollowingClient() {}
@@ -136,14 +137,15 @@ class OversizedProbeResponseTest {
           event -> {
             if (event instanceof ConnectionEvent.Connected) {
               connected.complete(System.nanoTime());
-            } else if (event instanceof ConnectionEvent.DiscoveryFailed failed) {
+            } else if (event instanceof ConnectionEvent.DiscoveryFailed failed
+                && !failed.reason().contains("timed out")) {
               rejected.complete(failed.reason());
             }
           };
       try (Connection connection =
           Connection.builder()
               .endpoints(arguments[0])
-              .followMembers(MemberSync.DEFAULT)
+              .followMembers(MemberSync.builder().interval(Duration.ofSeconds(1)).build())
               .listener(listener)
               .build()) {
         String reason = rejected.join();
