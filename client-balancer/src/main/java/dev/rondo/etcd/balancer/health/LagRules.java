@@ -102,7 +102,12 @@ final class LagRules {
     // again.
     boolean isJustAsked =
         probe.isInFlight() ? member.now - probe.startedAt() < late : member.wants(PROBE_QUORUM);
-    boolean isExcused = isJustAsked && probe.wasRefused() && !member.quorum.isLeaderless();
+    // So does the next probe after one that timed out long ago, at a member that was not in use.
+    boolean isOutdated =
+        probe.endedAt() - member.quorum.awaitedAt() > 0
+            && member.now - probe.endedAt() > Limits.MAX_EVIDENCE_AGE;
+    boolean isExcused =
+        isJustAsked && (probe.wasRefused() || isOutdated) && !member.quorum.isLeaderless();
     return member.quorum.awaitedFor() >= late && !isExcused && !member.connection.isReceiving();
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fake member for {@link JudgeTest}, which produces the {@link MemberEvidence} that matches its
- * traits. If it answers a probe at all, it does so within one tick.
+ * traits. If it answers a probe at all, it normally does so within one tick.
  */
 final class ImaginedMember {
   /** How a member, or the client's connection to it, differs from the healthy case. */
@@ -34,6 +34,11 @@ final class ImaginedMember {
     NOT_SERVING,
     /** The member answers everything except quorum probes. */
     LAGGING,
+    /**
+     * An hour ago the member lost a round, and its probe timed out. It has not been probed since,
+     * and now takes two ticks to answer, like a follower in another region.
+     */
+    FORGOTTEN,
     /** The member rejects quorum probes because it has no leader. */
     LEADERLESS,
     /** The other members elect a new leader after a second. */
@@ -61,7 +66,7 @@ final class ImaginedMember {
   }
 
   private static final long SECOND = 20 * TICK;
-  private static final long LONG_AGO = -3_600 * SECOND;
+  static final long LONG_AGO = -3_600 * SECOND;
 
   private final MemberKey key;
   private final List<Trait> traits;
@@ -77,6 +82,18 @@ final class ImaginedMember {
     this.key = new MemberKey(Endpoint.parse("http://member:2379"), id);
     this.traits = Stream.of(traits.split(" ", -1)).map(Trait::valueOf).toList();
     this.waiting = waiting;
+    if (is(Trait.FORGOTTEN)) {
+      awaitedAt = LONG_AGO;
+      probe = new LatestProbe(awaitedAt, false, awaitedAt + SECOND, false);
+      ruling =
+          new Ruling(
+              ruling.liveness(),
+              new Lag.Overtaken(awaitedAt),
+              ruling.doubtedFor(),
+              ruling.backoffUntil(),
+              ruling.actions(),
+              ruling.limits());
+    }
   }
 
   long hashingTimeAt(long now) {
@@ -97,7 +114,8 @@ final class ImaginedMember {
       probe = new LatestProbe(now - TICK, true, probe.endedAt(), probe.wasRefused());
       awaitedAt = currentAt < awaitedAt ? awaitedAt : probe.startedAt();
     }
-    boolean endsProbe = probe.isInFlight() && responds && !is(Trait.LAGGING);
+    boolean isOnItsWay = is(Trait.FORGOTTEN) && now - probe.startedAt() < 2 * TICK;
+    boolean endsProbe = probe.isInFlight() && responds && !is(Trait.LAGGING) && !isOnItsWay;
     if (endsProbe) {
       probe = new LatestProbe(probe.startedAt(), false, now - TICK, is(Trait.LEADERLESS));
       currentAt = probe.wasRefused() ? currentAt : probe.startedAt();

@@ -61,6 +61,8 @@ class JudgeTest {
           LAGGING               |            | WATCHES           | 3000 STALE
           LAGGING SENDING       | HEALTHY    | LINEARIZABLE_READ |
           LAGGING LEARNER       | HEALTHY    | READ              |
+          FORGOTTEN             | HEALTHY    | WATCHES           |
+          FORGOTTEN LAGGING     | HEALTHY    | WATCHES           | 200 BEHIND
           LEADERLESS            | HEALTHY    | LINEARIZABLE_READ | 150 NO_QUORUM, 250 ISOLATED
           LEADERLESS            | LEADERLESS | LINEARIZABLE_READ | 150 NO_QUORUM
           """)
@@ -188,7 +190,7 @@ class JudgeTest {
   private static <T> List<T> run(
       List<ImaginedMember> members, Function<ImaginedMember, T> finding) {
     List<T> findings = new ArrayList<>(List.of(finding.apply(members.get(0))));
-    LagRules.Round round = new LagRules.Round.Closed(0, 0);
+    LagRules.Round round = new LagRules.Round.Closed(ImaginedMember.LONG_AGO, 0);
     for (int tick = 1; tick <= 6_200; tick++) {
       long now = tick * TICK;
       var evidence =
