@@ -25,6 +25,9 @@ final class RestartEvents {
   private static final int CLIENTS = 6;
   private static final Duration LOGIN_WORK = ofMillis(3_100);
 
+  /** How long a login is in flight: its work, and two round trips between the members. */
+  private static final Duration LOGIN_TIME = LOGIN_WORK.plusMillis(50);
+
   private RestartEvents() {}
 
   static void rollingRestart(RoutineRun run) {
@@ -49,9 +52,9 @@ final class RestartEvents {
       member.kill();
       cluster.advance(run.loop.millis(500, 4_000));
       member.heal();
-      cluster.advance(run.loop.millis(8_000, 12_000).minus(LOGIN_WORK));
+      cluster.advance(run.loop.millis(8_000, 12_000).minus(LOGIN_TIME));
       int finishing = logins.size();
-      cluster.advance(LOGIN_WORK);
+      cluster.advance(LOGIN_TIME);
       inFlight = logins.size() - finishing;
     }
 
