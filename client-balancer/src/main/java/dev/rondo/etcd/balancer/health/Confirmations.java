@@ -141,7 +141,9 @@ public final class Confirmations {
 
   /** Returns the evidence for the current tick, and starts collecting for the next tick. */
   Quorum take() {
-    long awaitedFor = isAwaited() ? clock.since(awaitedTick) : -1;
+    // Ticks leave out the client's pauses, but overstate a wait that began between two ticks.
+    long awaitedFor =
+        isAwaited() ? Math.min(clock.since(awaitedTick), clock.nanoTime() - awaitedAt) : -1;
     long sinceConfirmed = clock.since(confirmedTick);
     settledAt = currentAtLastTick;
     currentAtLastTick = currentAt.get();
