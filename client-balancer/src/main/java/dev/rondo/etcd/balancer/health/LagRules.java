@@ -98,11 +98,10 @@ final class LagRules {
   static boolean isLate(Assessment member) {
     LatestProbe probe = member.quorum.probe();
     long late = member.limits.lateProbe();
-    // An election makes even a healthy member reject a probe, so the next probe gets its full time
-    // again.
+    // A new probe gets its full time again if the failure of the previous one proves little. An
+    // election makes even a healthy member reject a probe, and an old failure may be long over.
     boolean isJustAsked =
         probe.isInFlight() ? member.now - probe.startedAt() < late : member.wants(PROBE_QUORUM);
-    // So does the next probe after one that timed out long ago, at a member that was not in use.
     boolean isOutdated =
         probe.endedAt() - member.quorum.awaitedAt() > 0
             && member.now - probe.endedAt() > Limits.MAX_EVIDENCE_AGE;
