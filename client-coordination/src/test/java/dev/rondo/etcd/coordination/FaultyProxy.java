@@ -14,6 +14,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class FaultyProxy implements ClientInterceptor {
   /** Drops each watch response that has events. */
   boolean dropsEvents;
+
+  /** Is given the delivery of each watch response that has events, and may put it off. */
+  Executor eventDelivery = Runnable::run;
 
   /** Removes the previous values from watch events. */
   boolean removesPreviousValues;
@@ -117,7 +121,7 @@ final class FaultyProxy implements ClientInterceptor {
         if (removesPreviousValues) {
           forwarded.getEventsBuilderList().forEach(event -> event.clearPrevKv());
         }
-        super.onMessage((R) forwarded.build());
+        eventDelivery.execute(() -> super.onMessage((R) forwarded.build()));
       }
 
       @Override

@@ -229,6 +229,34 @@ class LostEventsTest extends TwoProcesses {
   }
 
   @Test
+  void aLateEventDoesNotDelayAnObserversNextRead() {
+    Leadership leader = second.election("a").campaign("first", DAY);
+    observe(lossy);
+
+    withEventsAfterTheNextRead(() -> leader.proclaim("second"));
+    withoutEvents(leader::close);
+    cluster.advance(NEAR_BOUND.minus(MOMENT));
+
+    assertThat(leaders).containsExactly("first", "second", "none");
+  }
+
+  @Test
+  void aLateEventDoesNotDoubleAnObserversWaitForALostOne() {
+    Leadership leader = second.election("a").campaign("first", DAY);
+    observe(lossy);
+    Duration lostAt = cluster.now();
+
+    withoutEvents(() -> leader.proclaim("second"));
+    withEventsAfterTheNextRead(
+        () -> {
+          var unused = first.election("a").campaignAsync("waiting", DAY);
+        });
+    cluster.advance(lostAt.plus(NEAR_BOUND).minus(cluster.now()));
+
+    assertThat(leaders).containsExactly("first", "second");
+  }
+
+  @Test
   void anObserverThatLagsBehindItsReadsSkipsNoValue() {
     Leadership leader = second.election("a").campaign("0", DAY);
     observe(lossy.with(call -> call.executor(task -> lossyProcess.after(ofMillis(300), task))));
@@ -270,6 +298,21 @@ class LostEventsTest extends TwoProcesses {
     client
         .election("a")
         .observe(leader -> leaders.add(leader.map(key -> key.value().utf8()).orElse("none")));
+  }
+
+  private void withEventsAfterTheNextRead(Runnable change) {
+    List<Runnable> held = new ArrayList<>();
+    proxy.eventDelivery = held::add;
+    change.run();
+    cluster.advance(MOMENT);
+    requests.reset();
+    cluster.runUntil("the next read", () -> requests.count() > 0);
+    cluster.advance(MOMENT);
+
+    proxy.eventDelivery = Runnable::run;
+    assertThat(held).isNotEmpty();
+    held.forEach(Runnable::run);
+    cluster.advance(MOMENT);
   }
 
   private void withoutEvents(Runnable change) {

@@ -65,8 +65,10 @@ public final class ObservedElection {
   private Revision revision = Revision.NONE; // of the latest event
   private Optional<KeyValue> lastRead = Optional.empty(); // the leader, as etcd last returned it
 
-  /** The mod revisions of the leaders since the current read began. Null between reads. */
+  /** The mod revisions of the leaders since the current read began. Null once it is settled. */
   private @Nullable Set<Revision> seen;
+
+  private long quietSince; // when the latest read or event was handled
 
   private @Nullable Watch watch;
 
@@ -108,6 +110,7 @@ public final class ObservedElection {
         if (!leader.equals(before)) {
           onChange.accept(leader, revision);
         }
+        quietSince = scheduler.nanoTime();
       }
     }
   }
@@ -158,7 +161,6 @@ public final class ObservedElection {
   }
 
   private void readLater() {
-    seen = null;
     if (isWatching()) {
       boolean isCostly = lastRead.isEmpty() && leader.isEmpty() && candidates.areHardToFind();
       recheck.start(isCostly ? QueueRecheck.FAR : QueueRecheck.FIRST);
@@ -170,7 +172,8 @@ public final class ObservedElection {
   }
 
   private void read() {
-    if (!isWatching()) {
+    if (seen != null || !isWatching()) {
+      readLater(); // a watch that is still catching up with the previous read needs no new one
       return;
     }
     seen = new HashSet<>(Set.of(modRevision(leader)));
@@ -182,10 +185,12 @@ public final class ObservedElection {
                 (head, failure) -> {
                   if (failure == null) {
                     lastRead = head.leader();
+                    quietSince = scheduler.nanoTime();
                     awaitEventsUpTo(head, null);
                   } else {
-                    readLater();
+                    seen = null;
                   }
+                  readLater();
                 },
                 executor);
   }
@@ -214,15 +219,15 @@ public final class ObservedElection {
   private void awaitEventsUpTo(Head read, @Nullable Revision before) {
     Revision now = revision;
     if (seen == null || seen.contains(modRevision(read.leader())) || !isWatching()) {
-      readLater();
+      seen = null;
     } else if (now.compareTo(read.revision()) < 0 && !now.equals(before)) {
-      var unused =
-          scheduler.after(EVENT_DELAY.toNanos(), executor, () -> awaitEventsUpTo(read, now));
+      long left = Math.max(0, EVENT_DELAY.minus(scheduler.since(quietSince)).toNanos());
+      var unused = scheduler.after(left, executor, () -> awaitEventsUpTo(read, now));
     } else {
       if (watch instanceof WatchHandle handle && handle.state() != WatchState.RESYNCING) {
         handle.restart();
       }
-      readLater();
+      seen = null;
     }
   }
 }
