@@ -68,9 +68,9 @@ import java.util.OptionalLong;
  *       slow disk. It is still {@code SILENT} from 200 ms. (If it answers {@code NOT_SERVING} while
  *       another member responds, the client disconnects immediately.)
  *   <li>The network may be saturated by a large response or by the client's own overdue requests.
- *   <li>The member was probed only for comparison (step 2), and owes no other response. Nothing is
- *       waiting there, so an early disconnect would not speed up any call. If a call does arrive,
- *       the 500 ms of step 4 count from then.
+ *   <li>The member was probed only for comparison (step 2) or after an election, and owes no other
+ *       response. Nothing is waiting there, so an early disconnect would not speed up any call. If
+ *       a call does arrive, the 500 ms of step 4 count from then.
  * </ul>
  *
  * <p>Time in which the connection's event loop was blocked also postpones the disconnect, up to the
@@ -150,7 +150,7 @@ final class SilenceRules {
       act(member, probed);
     }
     if (member.liveness instanceof Quiet
-        && member.isAnyOther(SilenceRules::needsComparison)
+        && (member.isAnyOther(SilenceRules::needsComparison) || mayBeFormerLeader(member))
         && member.connection.isFree()) {
       member.liveness = new Probed(/* isNeeded= */ false);
     }
@@ -199,6 +199,17 @@ final class SilenceRules {
         && (probed.waited() == 0
             || (probed.waited() % Limits.COMPARISON_INTERVAL == 0
                 && (probed.allowance() > 0 || isLinkCongested(member))));
+  }
+
+  /**
+   * Returns whether an election may have lost a write at another member, and this idle member has
+   * not been heard since. It may be the former leader, so it must answer before the write's retry.
+   */
+  private static boolean mayBeFormerLeader(Assessment member) {
+    return member.life.hasNewLeader()
+        && !member.life.isHeard()
+        && member.connection.requests().isEmpty()
+        && member.isAnyOther(other -> other.connection.has(Purpose.REPEATABLE_WRITE));
   }
 
   /**

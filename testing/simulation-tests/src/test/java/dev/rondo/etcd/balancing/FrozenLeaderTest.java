@@ -40,6 +40,34 @@ class FrozenLeaderTest {
     }
   }
 
+  /** A quick election is over before anything else has made the frozen leader suspect. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aPutThatAFollowerHasForwardedInVainIsNotRetriedAtTheFrozenLeader(long seed) {
+    try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
+      var process = cluster.newProcess();
+      var builder = Connection.builder().policy(PickPolicy.ROUND_ROBIN).exactlyOnce();
+      KvClient kv = KvClient.over(cluster.connect(process, builder));
+      SimulatedMember frozen = cluster.leader();
+      SimulatedMember next = cluster.followers().get(0);
+      cluster.members().forEach(member -> member.fixElectionTimeout(member.equals(next) ? 10 : 19));
+      cluster.advance(Duration.ofMillis(200));
+      long writer;
+      do { // until it is the followers' turn
+        writer = kv.put("key", "before").header().memberId().value();
+      } while (writer != frozen.id());
+
+      frozen.freeze();
+      var puts = Stream.generate(() -> kv.async().put("key", "lost")).limit(2).toList();
+      cluster.runUntil(
+          "another leads", () -> cluster.consensus().leader().filter(next::equals).isPresent());
+
+      assertThat(cluster.runUntil("all have ended", () -> puts.stream().allMatch(Future::isDone)))
+          .isLessThan(Duration.ofMillis(500));
+      assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+    }
+  }
+
   @Test
   void writesGoThroughAFollowerIfTheNextLeaderIsSilentOnlyForThisClient() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
