@@ -241,22 +241,6 @@ class LostEventsTest extends TwoProcesses {
   }
 
   @Test
-  void aLateEventDoesNotDoubleAnObserversWaitForALostOne() {
-    Leadership leader = second.election("a").campaign("first", DAY);
-    observe(lossy);
-    Duration lostAt = cluster.now();
-
-    withoutEvents(() -> leader.proclaim("second"));
-    withEventsAfterTheNextRead(
-        () -> {
-          var unused = first.election("a").campaignAsync("waiting", DAY);
-        });
-    cluster.advance(lostAt.plus(NEAR_BOUND).minus(cluster.now()));
-
-    assertThat(leaders).containsExactly("first", "second");
-  }
-
-  @Test
   void anObserverThatLagsBehindItsReadsSkipsNoValue() {
     Leadership leader = second.election("a").campaign("0", DAY);
     observe(lossy.with(call -> call.executor(task -> lossyProcess.after(ofMillis(300), task))));

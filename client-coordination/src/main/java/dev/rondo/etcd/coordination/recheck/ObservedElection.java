@@ -68,8 +68,6 @@ public final class ObservedElection {
   /** The mod revisions of the leaders since the current read began. Null once it is settled. */
   private @Nullable Set<Revision> seen;
 
-  private long quietSince; // when the latest read or event was handled
-
   private @Nullable Watch watch;
 
   /**
@@ -110,7 +108,6 @@ public final class ObservedElection {
         if (!leader.equals(before)) {
           onChange.accept(leader, revision);
         }
-        quietSince = scheduler.nanoTime();
       }
     }
   }
@@ -185,7 +182,6 @@ public final class ObservedElection {
                 (head, failure) -> {
                   if (failure == null) {
                     lastRead = head.leader();
-                    quietSince = scheduler.nanoTime();
                     awaitEventsUpTo(head, null);
                   } else {
                     seen = null;
@@ -221,8 +217,8 @@ public final class ObservedElection {
     if (seen == null || seen.contains(modRevision(read.leader())) || !isWatching()) {
       seen = null;
     } else if (now.compareTo(read.revision()) < 0 && !now.equals(before)) {
-      long left = Math.max(0, EVENT_DELAY.minus(scheduler.since(quietSince)).toNanos());
-      var unused = scheduler.after(left, executor, () -> awaitEventsUpTo(read, now));
+      var unused =
+          scheduler.after(EVENT_DELAY.toNanos(), executor, () -> awaitEventsUpTo(read, now));
     } else {
       if (watch instanceof WatchHandle handle && handle.state() != WatchState.RESYNCING) {
         handle.restart();
