@@ -203,7 +203,8 @@ final class SilenceRules {
 
   /**
    * Returns whether an election may have lost a write at another member, and this idle member has
-   * not been heard since. It may be the former leader, so it must answer before the write's retry.
+   * not been heard since. It may be a frozen former leader. A probe usually shows that in time for
+   * the write's retry to avoid it.
    */
   private static boolean mayBeFormerLeader(Assessment member) {
     return member.life.hasNewLeader()

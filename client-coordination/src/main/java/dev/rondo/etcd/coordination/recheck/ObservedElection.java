@@ -65,7 +65,10 @@ public final class ObservedElection {
   private Revision revision = Revision.NONE; // of the latest event
   private Optional<KeyValue> lastRead = Optional.empty(); // the leader, as etcd last returned it
 
-  /** The mod revisions of the leaders since the current read began. Null once it is settled. */
+  /**
+   * The mod revisions of the leaders since the latest read began. Null unless that read is in
+   * flight, or the watch is still catching up with it.
+   */
   private @Nullable Set<Revision> seen;
 
   private @Nullable Watch watch;
