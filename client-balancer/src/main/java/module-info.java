@@ -36,13 +36,7 @@ module dev.rondo.etcd.balancer {
       dev.rondo.etcd.cluster,
       dev.rondo.etcd.coordination,
       dev.rondo.etcd.jetcd;
-  exports dev.rondo.etcd.balancer.internal.observed to
-      dev.rondo.etcd.kv,
-      dev.rondo.etcd.lease,
-      dev.rondo.etcd.cluster,
-      dev.rondo.etcd.coordination,
-      dev.rondo.etcd.jetcd;
-  exports dev.rondo.etcd.balancer.internal.time to
+  exports dev.rondo.etcd.balancer.internal.runtime to
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease,
       dev.rondo.etcd.cluster,

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.internal.UrlText;
+import dev.rondo.etcd.balancer.channel.EndpointSource;
 import dev.rondo.etcd.balancer.credentials.SrvDomain;
-import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.regex.Pattern;
 

@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.DurationText;
-import dev.rondo.etcd.balancer.discovery.EndpointSource;
+import dev.rondo.etcd.balancer.channel.EndpointSource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,7 +49,7 @@ public final class MemberSync {
     return new Builder();
   }
 
-  /** Returns the settings for {@link dev.rondo.etcd.balancer.discovery.Discovery}. */
+  /** Returns the settings for {@link dev.rondo.etcd.balancer.channel.Discovery}. */
   EndpointSource.Members source() {
     return new EndpointSource.Members(interval, mapping);
   }

@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.channel.Reachability;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.OptionalLong;

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer;
 
-import dev.rondo.etcd.balancer.connector.ConnectionSettings;
-import dev.rondo.etcd.balancer.discovery.EndpointSource;
-import dev.rondo.etcd.balancer.discovery.LocalHost;
+import dev.rondo.etcd.balancer.channel.EndpointSource;
+import dev.rondo.etcd.balancer.channel.LocalHost;
+import dev.rondo.etcd.balancer.connect.ConnectionSettings;
+import dev.rondo.etcd.balancer.credentials.UserCredentials;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.login.UserCredentials;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer;
 
-import dev.rondo.etcd.balancer.login.Account;
+import dev.rondo.etcd.balancer.credentials.Account;
 import java.util.function.Supplier;
 
 /**

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.CredentialsReloaded;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;

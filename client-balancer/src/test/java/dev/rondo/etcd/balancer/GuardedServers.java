@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.balancer.call.GrpcCalls;
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.AuthGrpc;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.dns.DnsClient;
+import dev.rondo.etcd.balancer.connect.DnsClient;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;

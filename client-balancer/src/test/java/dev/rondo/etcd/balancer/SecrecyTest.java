@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;

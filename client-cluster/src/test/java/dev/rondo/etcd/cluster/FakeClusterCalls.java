@@ -7,7 +7,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.MethodDescriptor;

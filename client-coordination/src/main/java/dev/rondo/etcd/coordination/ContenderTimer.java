@@ -3,8 +3,8 @@ package dev.rondo.etcd.coordination;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.rondo.etcd.api.DurationText;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

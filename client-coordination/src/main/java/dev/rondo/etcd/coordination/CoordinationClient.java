@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.coordination.mirror.QueueMirrors;
 import dev.rondo.etcd.coordination.registry.sync.RegistryContext;
 import dev.rondo.etcd.kv.KvClient;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.ListenerCalls;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.coordination.recheck.ObservedElection;
 import dev.rondo.etcd.coordination.recheck.ObservedElection.Head;

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.DurationText;
-import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.TaskMonitor;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;

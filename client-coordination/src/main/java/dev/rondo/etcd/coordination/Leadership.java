@@ -2,7 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.DurationText;
-import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
+import dev.rondo.etcd.balancer.internal.runtime.TaskMonitor;
 import java.time.Duration;
 import java.util.Objects;
 import org.slf4j.Logger;

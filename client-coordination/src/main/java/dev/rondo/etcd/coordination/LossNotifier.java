@@ -1,9 +1,9 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.time.CloseWait;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
+import dev.rondo.etcd.balancer.internal.runtime.CloseWait;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskMonitor;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.internal.CompletionExceptions;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
 import dev.rondo.etcd.coordination.mirror.QueueMirror;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.GetOptions;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;

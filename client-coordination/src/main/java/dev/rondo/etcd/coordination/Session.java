@@ -10,7 +10,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.lease.LeaseStatus;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv;
 
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.observed.Listeners;
-import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.Listeners;
+import dev.rondo.etcd.balancer.internal.runtime.NamedSubscription;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

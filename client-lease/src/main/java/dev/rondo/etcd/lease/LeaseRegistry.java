@@ -2,7 +2,7 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
+import dev.rondo.etcd.balancer.internal.runtime.StatusRegistry;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
 import java.util.HashSet;

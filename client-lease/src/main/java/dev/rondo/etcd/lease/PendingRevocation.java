@@ -2,8 +2,8 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
-import dev.rondo.etcd.balancer.internal.time.Durations;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -7,7 +7,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
@@ -214,7 +214,7 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
   }
 
   @Override
-  public void onMovePlanned(Runnable move) {
+  public void onFailoverPlanned(Runnable move) {
     owner.movePlanned(this, move);
   }
 

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.lease;
 
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

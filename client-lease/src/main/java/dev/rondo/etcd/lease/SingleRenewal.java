@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;

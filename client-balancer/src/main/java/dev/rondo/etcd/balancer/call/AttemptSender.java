@@ -2,17 +2,17 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.internal.runtime.ObservedCall;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.Hedge;
@@ -119,7 +119,7 @@ final class AttemptSender<Q, R> {
             pendingWrite(),
             patience());
     HedgedRead<R> read = mayHedge() ? new HedgedRead<>(this, token, callback) : null;
-    attempt.setUnary(rpc, evictions, read, /* isCopy= */ false);
+    attempt.setUnary(rpc, evictions, read, /* isHedge= */ false);
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may already have been told that nothing was sent
@@ -157,11 +157,11 @@ final class AttemptSender<Q, R> {
    * Sends a hedged read, which is a copy of the read in flight, to a member other than {@code
    * late}. The copy does not count as an attempt.
    */
-  void sendCopy(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
+  void sendHedge(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
-    CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ, null, null);
-    copy.setUnary(rpc, /* earlierEvictions= */ 0, read, /* isCopy= */ true);
-    calls.parent().runInContext(() -> start(newCall(copy), copy, token, callback));
+    CallAttempt hedged = new CallAttempt(anywhereElse, CallAttempt.Kind.READ, null, null);
+    hedged.setUnary(rpc, /* earlierEvictions= */ 0, read, /* isHedge= */ true);
+    calls.parent().runInContext(() -> start(newCall(hedged), hedged, token, callback));
   }
 
   private ClientCall<Q, R> newCall(CallAttempt attempt) {
@@ -269,7 +269,7 @@ final class AttemptSender<Q, R> {
   private AttemptFailure counted(AttemptFailure failure, CallAttempt attempt) {
     DropInSettings dropIn = calls.dropIn();
     boolean isUnsent = failure.isUnprocessed() && failure.member() != null;
-    if (dropIn != null && attempt.evictionReason() == null && !isUnsent && !attempt.isCopy()) {
+    if (dropIn != null && attempt.evictionReason() == null && !isUnsent && !attempt.isHedge()) {
       Predicate<Code> limit =
           Objects.requireNonNullElseGet(
               retryLimit, () -> dropIn.retryLimit().apply(calls.scheduler()));
@@ -457,7 +457,7 @@ final class AttemptSender<Q, R> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (!attempt.isCopy() && attempt.evictionReason() != null) {
+      if (!attempt.isHedge() && attempt.evictionReason() != null) {
         evictions = attempt.earlierEvictions() + 1;
       }
       if (attempt.isLost()) {
@@ -495,7 +495,7 @@ final class AttemptSender<Q, R> {
       int before = failure.code() == lastError ? lastErrorCount : 0;
       lastError = failure.code();
       lastErrorCount = before + 1;
-      return before < OtherMembers.REQUESTS_AT_BALANCER && calls.context().mayBeForeign(failure);
+      return before < OtherMembers.REQUESTS_BEHIND_L7 && calls.context().mayBeForeign(failure);
     }
 
     private void received(R message) {

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.call;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,12 +2,12 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.health.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;

@@ -2,6 +2,8 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.credentials.Token;
+import dev.rondo.etcd.balancer.credentials.TokenSource;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.StreamFreshness;
@@ -13,8 +15,6 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
-import dev.rondo.etcd.balancer.login.Token;
-import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -250,7 +250,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   @Override
   public boolean needsProgress() {
     MemberHealth health = attempt.health();
-    return health != null && health.isBalancer() && canRequestProgress();
+    return health != null && health.isL7LoadBalancer() && canRequestProgress();
   }
 
   @Override
@@ -290,7 +290,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   @Override
   public OptionalLong confirmedAt(MemberHealth health) {
-    return health.isBalancer() && progressRequest != null
+    return health.isL7LoadBalancer() && progressRequest != null
         ? freshness.timeBefore(progress.revision() + 1)
         : health.currentAt();
   }
@@ -341,23 +341,23 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
-  public void adviseMove(Runnable move) {
-    whileOpen(() -> listener.onMoveAdvised(move));
+  public void adviseFailover(Runnable failOver) {
+    whileOpen(() -> listener.onFailoverAdvised(failOver));
   }
 
   @Override
-  public void urgeMove(Runnable move) {
-    whileOpen(() -> listener.onMoveUrged(move));
+  public void urgeFailover(Runnable failOver) {
+    whileOpen(() -> listener.onFailoverUrged(failOver));
   }
 
   @Override
-  public void planMove(Runnable move) {
+  public void planFailover(Runnable failOver) {
     AttemptStream stream = attempt.stream();
     boolean isShutdown = stream != null && stream.connection().hasGoneAway();
     if (isRenewal() ? isShutdown : progressRequest != null) {
-      whileOpen(() -> listener.onMovePlanned(move));
+      whileOpen(() -> listener.onFailoverPlanned(failOver));
     } else {
-      move.run();
+      failOver.run();
     }
   }
 

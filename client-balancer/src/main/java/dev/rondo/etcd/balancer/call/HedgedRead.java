@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.call;
 
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   @Override
   public void send(MemberKey late) {
     if (!isOver()) {
-      sender.sendCopy(this, late, token, this::copyEnded);
+      sender.sendHedge(this, late, token, this::hedgeEnded);
     }
   }
 
@@ -53,7 +53,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
     }
   }
 
-  private void copyEnded(@Nullable R response, @Nullable AttemptFailure failure) {
+  private void hedgeEnded(@Nullable R response, @Nullable AttemptFailure failure) {
     if (failure == null) {
       ended(response, null);
     }

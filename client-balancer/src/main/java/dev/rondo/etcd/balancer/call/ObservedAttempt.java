@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ObservedCall;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.observer.AttemptEnd;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class ObservedAttempt {
   <R> AttemptCallback<R> reporting(CallAttempt request, AttemptCallback<R> next) {
     long start = scheduler.nanoTime();
     return (response, failure) -> {
-      if ((failure == null || !request.isCopy()) && isReported.compareAndSet(false, true)) {
+      if ((failure == null || !request.isHedge()) && isReported.compareAndSet(false, true)) {
         call.attemptEnded(
             new AttemptEnd(
                 Optional.ofNullable(request.member()).map(MemberKey::endpoint),

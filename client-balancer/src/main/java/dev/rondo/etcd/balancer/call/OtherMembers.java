@@ -16,7 +16,7 @@ final class OtherMembers {
    * How many requests go to an L7 load balancer, which chooses the member itself. If it chooses at
    * random among three members, it misses a given member less than once in a hundred times.
    */
-  static final int REQUESTS_AT_BALANCER = 12;
+  static final int REQUESTS_BEHIND_L7 = 12;
 
   private final CallContext context;
   private final long responder;
@@ -43,7 +43,7 @@ final class OtherMembers {
       long id = member.memberId();
       boolean isAnyMember = id == 0;
       if ((isAnyMember || (id != responder && isWanted.test(id)))
-          && requests.merge(member, 1, Integer::sum) <= (isAnyMember ? REQUESTS_AT_BALANCER : 1)) {
+          && requests.merge(member, 1, Integer::sum) <= (isAnyMember ? REQUESTS_BEHIND_L7 : 1)) {
         Optional<Calls> pinned = pin(calls, member);
         if (pinned.isPresent()) {
           return pinned;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.internal.KeyText;
-import dev.rondo.etcd.balancer.login.TokenSource;
+import dev.rondo.etcd.balancer.credentials.TokenSource;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseLeasesRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;

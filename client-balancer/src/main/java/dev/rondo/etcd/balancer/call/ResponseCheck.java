@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StatusAlarms;
-import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.call;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.limits.Budget;
-import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
+import dev.rondo.etcd.balancer.health.Budget;
+import dev.rondo.etcd.balancer.health.Limits.FailoverLimits;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class RetryBudget {
   /** Creates a full budget. */
   public RetryBudget(Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.budget = new Budget(MoveLimits.RETRIES, scheduler::nanoTime);
+    this.budget = new Budget(FailoverLimits.RETRIES, scheduler::nanoTime);
   }
 
   /**
@@ -79,7 +79,7 @@ public final class RetryBudget {
           budget.spend(1);
         }
       }
-      isFull = budget.tokens() >= MoveLimits.RETRIES.max();
+      isFull = budget.tokens() >= FailoverLimits.RETRIES.max();
       startTimer();
     }
     turns.forEach(turn -> turn.complete(null));

@@ -3,10 +3,10 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.credentials.Login;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.login.Login;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 
 /**

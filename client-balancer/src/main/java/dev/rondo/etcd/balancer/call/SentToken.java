@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.credentials.Token;
+import dev.rondo.etcd.balancer.credentials.TokenSource;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.login.Token;
-import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.balancer.connector.ChannelContext;
+import dev.rondo.etcd.balancer.connect.ChannelContext;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
-import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Environment;
+import dev.rondo.etcd.balancer.transport.EventLoops;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import dev.rondo.etcd.balancer.transport.MessageMemory;
 import dev.rondo.etcd.balancer.transport.NettyView;

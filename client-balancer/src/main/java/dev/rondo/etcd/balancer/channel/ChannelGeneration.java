@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.balancer.cluster.KnownCluster;
-import dev.rondo.etcd.balancer.connector.ChannelContext;
-import dev.rondo.etcd.balancer.connector.ConnectorStatus;
+import dev.rondo.etcd.balancer.connect.ChannelContext;
+import dev.rondo.etcd.balancer.connect.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.balancer.probe.ProbeChannel;
+import dev.rondo.etcd.balancer.member.KnownCluster;
+import dev.rondo.etcd.balancer.member.ProbeChannel;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.InterceptedChannel;
 import io.grpc.Channel;

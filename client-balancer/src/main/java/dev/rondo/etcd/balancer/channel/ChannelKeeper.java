@@ -1,13 +1,13 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.balancer.cluster.KnownCluster;
-import dev.rondo.etcd.balancer.connector.ChannelContext;
-import dev.rondo.etcd.balancer.dns.EventLoops;
+import dev.rondo.etcd.balancer.connect.ChannelContext;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.NettyThreadLocals;
+import dev.rondo.etcd.balancer.member.KnownCluster;
+import dev.rondo.etcd.balancer.transport.EventLoops;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.List;

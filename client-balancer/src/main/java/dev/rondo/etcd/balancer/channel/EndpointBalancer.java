@@ -1,36 +1,35 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.cluster.AlarmMonitor;
-import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
-import dev.rondo.etcd.balancer.cluster.ConnectedMember;
-import dev.rondo.etcd.balancer.cluster.KnownCluster;
-import dev.rondo.etcd.balancer.cluster.LeaderMonitor;
-import dev.rondo.etcd.balancer.cluster.LeaderTracker;
-import dev.rondo.etcd.balancer.cluster.NewClusterRules.Requirement;
-import dev.rondo.etcd.balancer.connector.BalancerContext;
-import dev.rondo.etcd.balancer.connector.ChannelContext;
-import dev.rondo.etcd.balancer.connector.ConnectGracePeriod;
-import dev.rondo.etcd.balancer.connector.ConnectionSettings;
-import dev.rondo.etcd.balancer.connector.ConnectorStatus;
-import dev.rondo.etcd.balancer.connector.EndpointConnector;
-import dev.rondo.etcd.balancer.connector.MonitoredContext;
-import dev.rondo.etcd.balancer.connector.ReplacementQueue;
+import dev.rondo.etcd.balancer.connect.BalancerContext;
+import dev.rondo.etcd.balancer.connect.ChannelContext;
+import dev.rondo.etcd.balancer.connect.ConnectGracePeriod;
+import dev.rondo.etcd.balancer.connect.ConnectionSettings;
+import dev.rondo.etcd.balancer.connect.ConnectorStatus;
+import dev.rondo.etcd.balancer.connect.EndpointConnector;
+import dev.rondo.etcd.balancer.connect.MemberSearch;
+import dev.rondo.etcd.balancer.connect.MonitoredContext;
+import dev.rondo.etcd.balancer.connect.ReplacementQueue;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.internal.time.Durations;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.monitor.HealthMonitor;
-import dev.rondo.etcd.balancer.monitor.MonitoredBalancer;
-import dev.rondo.etcd.balancer.overview.MemberOverview;
-import dev.rondo.etcd.balancer.probe.ProbeChannel;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
+import dev.rondo.etcd.balancer.member.AlarmMonitor;
+import dev.rondo.etcd.balancer.member.ClusterAdmission;
+import dev.rondo.etcd.balancer.member.ConnectedMember;
+import dev.rondo.etcd.balancer.member.HealthMonitor;
+import dev.rondo.etcd.balancer.member.KnownCluster;
+import dev.rondo.etcd.balancer.member.LeaderMonitor;
+import dev.rondo.etcd.balancer.member.LeaderTracker;
+import dev.rondo.etcd.balancer.member.MonitoredBalancer;
+import dev.rondo.etcd.balancer.member.NewClusterRules.Requirement;
+import dev.rondo.etcd.balancer.member.ProbeChannel;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
-import dev.rondo.etcd.balancer.search.MemberSearch;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
@@ -282,7 +281,7 @@ final class EndpointBalancer extends LoadBalancer {
     List<ConnectedMember> connected = members().toList();
     hasChoice =
         connected.size() != 1
-            || connected.get(0).connection().health().isBalancer()
+            || connected.get(0).connection().health().isL7LoadBalancer()
             || search.isLooking();
   }
 

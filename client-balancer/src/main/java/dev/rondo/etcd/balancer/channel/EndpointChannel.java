@@ -1,16 +1,16 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.cluster.ConnectedMember;
-import dev.rondo.etcd.balancer.cluster.KnownCluster;
-import dev.rondo.etcd.balancer.connector.ChannelContext;
-import dev.rondo.etcd.balancer.connector.ConnectionSettings;
-import dev.rondo.etcd.balancer.connector.ConnectorStatus;
+import dev.rondo.etcd.balancer.connect.ChannelContext;
+import dev.rondo.etcd.balancer.connect.ConnectionSettings;
+import dev.rondo.etcd.balancer.connect.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.probe.ProbeCredentials;
+import dev.rondo.etcd.balancer.member.ConnectedMember;
+import dev.rondo.etcd.balancer.member.KnownCluster;
+import dev.rondo.etcd.balancer.member.ProbeCredentials;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.Pin;

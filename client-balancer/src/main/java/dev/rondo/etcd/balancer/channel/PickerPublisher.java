@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.connector.ConnectorStatus;
-import dev.rondo.etcd.balancer.connector.EndpointConnector;
+import dev.rondo.etcd.balancer.connect.ConnectorStatus;
+import dev.rondo.etcd.balancer.connect.EndpointConnector;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;

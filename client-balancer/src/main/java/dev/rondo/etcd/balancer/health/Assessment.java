@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.health;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Life;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
-import dev.rondo.etcd.balancer.limits.Limits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,12 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.latency.ReadObserver;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
-import dev.rondo.etcd.balancer.limits.RecentCalls;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

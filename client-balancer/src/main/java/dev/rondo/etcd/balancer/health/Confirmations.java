@@ -2,9 +2,7 @@ package dev.rondo.etcd.balancer.health;
 
 import dev.rondo.etcd.balancer.health.MemberEvidence.LatestProbe;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
-import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.ResponseTime;
+import dev.rondo.etcd.balancer.health.TimedProbe.ProbeResult;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

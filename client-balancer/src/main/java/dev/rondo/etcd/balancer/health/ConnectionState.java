@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * @param isOpen whether probes can still be sent on the connection
  * @param isVoter whether the connection is ready and its member can confirm a quorum, which a
  *     learner cannot
- * @param isBalancer whether the connection leads to an L7 load balancer
+ * @param isL7LoadBalancer whether the connection leads to an L7 load balancer
  * @param isReceiving whether a large message is arriving, which may delay other responses
  * @param isSaturated whether a message has been arriving for so long that it may saturate the
  *     network
@@ -23,7 +23,7 @@ public record ConnectionState(
     boolean isReady,
     boolean isOpen,
     boolean isVoter,
-    boolean isBalancer,
+    boolean isL7LoadBalancer,
     boolean isReceiving,
     boolean isSaturated,
     long stalledFor,
@@ -55,10 +55,10 @@ public record ConnectionState(
    *     still be on its way to the member
    * @param bytes the size of the request, or 0 once its response has begun to arrive or a new
    *     leader has been elected
-   * @param moves how often the request's call has already failed over
+   * @param failovers how often the request's call has already failed over
    */
   public record WaitingRequest(
-      Purpose purpose, long startedAt, long age, long waited, long bytes, int moves) {}
+      Purpose purpose, long startedAt, long age, long waited, long bytes, int failovers) {}
 
   /**
    * Returns whether this member can be expected to answer a probe now: the connection is ready, and

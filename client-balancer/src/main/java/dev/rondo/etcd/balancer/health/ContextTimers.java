@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 

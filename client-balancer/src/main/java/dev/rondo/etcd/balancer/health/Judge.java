@@ -1,17 +1,16 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 import static dev.rondo.etcd.balancer.health.WantedAction.EVICT_STREAMS;
+import static dev.rondo.etcd.balancer.health.WantedAction.FAIL_OVER_LOGINS;
+import static dev.rondo.etcd.balancer.health.WantedAction.FAIL_OVER_STREAMS;
 import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_WATCHES;
-import static dev.rondo.etcd.balancer.health.WantedAction.MOVE_LOGINS;
-import static dev.rondo.etcd.balancer.health.WantedAction.MOVE_STREAMS;
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
+import dev.rondo.etcd.balancer.health.Limits.FailoverLimits;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -80,7 +79,7 @@ final class Judge {
     List<Ruling> rulings = new ArrayList<>();
     long pause = TickClock.UNTIL_STARTED;
     for (Assessment member : members) {
-      allowMoves(member, next);
+      allowFailovers(member, next);
       rulings.add(member.ruling());
       pause = Math.min(pause, pause(member, evidence.heartbeat()));
     }
@@ -98,7 +97,7 @@ final class Judge {
     long quickestQuorum = Long.MAX_VALUE;
     int compared = 0;
     for (MemberEvidence member : evidence.members()) {
-      if (member.connection().isReady() && !member.connection().isBalancer()) {
+      if (member.connection().isReady() && !member.connection().isL7LoadBalancer()) {
         quickestResponse =
             Math.min(quickestResponse, member.life().presentTime(evidence.now(), member.former()));
         compared++;
@@ -112,7 +111,8 @@ final class Judge {
     List<Assessment> members = new ArrayList<>();
     for (MemberEvidence member : evidence.members()) {
       long roundTrip = Math.max(member.life().roundTrip(), shared);
-      long quorumTime = member.connection().isBalancer() ? member.quorum().took() : quickestQuorum;
+      long quorumTime =
+          member.connection().isL7LoadBalancer() ? member.quorum().took() : quickestQuorum;
       Limits limits = evidence.shared().with(roundTrip, quorumTime);
       var next = new Assessment(evidence.now(), member, limits);
       next.others.addAll(members);
@@ -135,20 +135,20 @@ final class Judge {
    *   <li>If all members have just stalled together, they must have had time to recover.
    * </ul>
    */
-  private static void allowMoves(Assessment member, LagRules.Round round) {
+  private static void allowFailovers(Assessment member, LagRules.Round round) {
     boolean isStillLate =
         member.liveness.isSuspect(member.limits)
             || (member.lag instanceof Lag.Behind && LagRules.isLate(member));
     member.wantIf(
         GIVE_UP_WATCHES,
-        member.quorum.awaitedFor() >= MoveLimits.STRANDED_WATCH
+        member.quorum.awaitedFor() >= FailoverLimits.STRANDED_WATCH
             && member.isAnyOther(other -> other.connection.isReady()));
     if (isStillLate && member.connection.stalledFor() == 0 && member.now - round.settledAt() >= 0) {
-      member.want(MOVE_STREAMS);
-      member.wantIf(EVICT_STREAMS, member.quorum.awaitedFor() >= MoveLimits.HUNG_STREAM);
+      member.want(FAIL_OVER_STREAMS);
+      member.wantIf(EVICT_STREAMS, member.quorum.awaitedFor() >= FailoverLimits.HUNG_STREAM);
     }
     member.wantIf(
-        MOVE_LOGINS,
+        FAIL_OVER_LOGINS,
         member.connection.has(Purpose.LOGIN, login -> LoginTimeouts.isOver(member, login)));
   }
 
@@ -199,6 +199,6 @@ final class Judge {
     return member.quorum.probe().isInFlight()
         || member.quorum.sinceConfirmed() <= TICK
         || member.lag instanceof Lag.Behind
-        || member.connection.isBalancer();
+        || member.connection.isL7LoadBalancer();
   }
 }

@@ -1,12 +1,11 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberEvidence.LatestProbe;
-import dev.rondo.etcd.balancer.limits.Limits;
 import java.util.ArrayList;
 import java.util.List;
 

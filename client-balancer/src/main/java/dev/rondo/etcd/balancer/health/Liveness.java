@@ -1,7 +1,5 @@
 package dev.rondo.etcd.balancer.health;
 
-import dev.rondo.etcd.balancer.limits.Limits;
-
 /**
  * Whether a member is responding. {@link SilenceRules} implements the transitions. The labels in
  * the diagram are the thresholds in {@link Limits}. Both {@code probeWait()} and {@code

@@ -3,9 +3,6 @@ package dev.rondo.etcd.balancer.health;
 import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Life;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.ResponseTime;
-import dev.rondo.etcd.balancer.limits.Uploads;
 import java.util.OptionalLong;
 
 /**

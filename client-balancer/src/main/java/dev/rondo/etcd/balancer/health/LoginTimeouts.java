@@ -5,8 +5,7 @@ import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_CALLS;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Limits.LoginLimits;
+import dev.rondo.etcd.balancer.health.Limits.LoginLimits;
 import java.util.List;
 
 /**
@@ -61,7 +60,7 @@ final class LoginTimeouts {
    * status probe. But they contain no term, so the client would not notice an election.
    */
   static boolean needsTerm(Assessment member) {
-    return member.connection.isBalancer()
+    return member.connection.isL7LoadBalancer()
         && member.now - member.life.probedAt() >= Limits.REPEAT
         && member.connection.has(Purpose.LOGIN, login -> login.age() >= LoginLimits.OVERDUE_TIME);
   }
@@ -84,7 +83,7 @@ final class LoginTimeouts {
         member.life.heardAt() - login.startedAt() > LoginLimits.FIRST_PROBE
             || elsewhere.stream().anyMatch(other -> other.life.busyAt() - login.startedAt() >= 0);
     long limit =
-        Limits.doubled(isBusy ? LoginLimits.BUSY_SILENCE : LoginLimits.SILENCE, login.moves());
+        Limits.doubled(isBusy ? LoginLimits.BUSY_SILENCE : LoginLimits.SILENCE, login.failovers());
     return !elsewhere.isEmpty()
         && (member.liveness.isSilentAlone(member.limits) || member.wants(GIVE_UP_CALLS))
         && member.liveness.silentFor() >= limit;
@@ -96,7 +95,7 @@ final class LoginTimeouts {
    * abandoned password, and a healthy member that is busy hashing can look the same.
    */
   private static boolean isAtIsolatedMember(Assessment member, WaitingRequest login) {
-    return login.moves() == 0
+    return login.failovers() == 0
         && member.verdict() == MemberVerdict.ISOLATED
         && member.quorum.awaitedFor() >= LoginLimits.QUORUM_WAIT
         && member.lag instanceof Lag.Behind behind

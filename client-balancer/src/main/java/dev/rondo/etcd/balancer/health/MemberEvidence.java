@@ -1,8 +1,6 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
-
-import dev.rondo.etcd.balancer.limits.Limits;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
 /**
  * Everything that the {@link Judge} knows about one member at one tick.

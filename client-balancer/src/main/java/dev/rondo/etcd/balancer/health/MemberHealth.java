@@ -1,10 +1,6 @@
 package dev.rondo.etcd.balancer.health;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import dev.rondo.etcd.balancer.latency.MemberLatency;
-import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.RecentCalls;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -14,8 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The health of the member behind one connection. This is the entry point for other packages: they
- * report evidence, mostly through {@link #signs} and {@link #confirmations}, and read the verdict
- * and the actions that the {@link Judge} has derived from it.
+ * report evidence, mostly through {@link #liveness} and {@link #confirmations}, and read the
+ * verdict and the actions that the {@link Judge} has derived from it.
  *
  * <p>Calls may report evidence, and routing may read the verdict, on any thread. Everything else
  * runs in gRPC's synchronization context.
@@ -31,12 +27,12 @@ public final class MemberHealth {
   }
 
   private final ClusterHealth cluster;
-  private final LivenessTracker signs;
+  private final LivenessTracker liveness;
   private final Confirmations confirmations;
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
-  private volatile boolean isBalancer;
+  private volatile boolean isL7LoadBalancer;
   private volatile Damage damage = Damage.NONE;
   private boolean isProxy;
   private volatile String version = "";
@@ -47,7 +43,7 @@ public final class MemberHealth {
   /** Creates the state for a new connection, whose member counts as healthy at first. */
   public MemberHealth(ClusterHealth cluster) {
     this.cluster = cluster;
-    this.signs = new LivenessTracker(cluster.clock);
+    this.liveness = new LivenessTracker(cluster.clock);
     this.confirmations = new Confirmations(cluster.clock);
     this.ruling = Ruling.first(cluster.settings);
   }
@@ -56,8 +52,8 @@ public final class MemberHealth {
     return cluster.clock;
   }
 
-  public LivenessTracker signs() {
-    return signs;
+  public LivenessTracker liveness() {
+    return liveness;
   }
 
   public Confirmations confirmations() {
@@ -80,8 +76,8 @@ public final class MemberHealth {
    * @param isProxy whether the load balancer is etcd's gRPC proxy, which serves all client streams
    *     from its own streams to etcd
    */
-  public void becomeBalancer(boolean isProxy) {
-    this.isBalancer = true;
+  public void becomeL7LoadBalancer(boolean isProxy) {
+    this.isL7LoadBalancer = true;
     this.isProxy = isProxy;
   }
 
@@ -161,13 +157,13 @@ public final class MemberHealth {
    * otherwise an empty string.
    */
   public String silenceHint() {
-    return signs.isStoreBlocked()
+    return liveness.isStoreBlocked()
         ? " (its process is running, but may be blocked on disk I/O)"
         : "";
   }
 
   MemberEvidence takeEvidence(ConnectionState connection) {
-    return new MemberEvidence(connection, signs.take(), confirmations.take(), ruling);
+    return new MemberEvidence(connection, liveness.take(), confirmations.take(), ruling);
   }
 
   void accept(Ruling next) {
@@ -218,7 +214,7 @@ public final class MemberHealth {
    */
   public boolean isBypassed() {
     return wants(WantedAction.GIVE_UP_WRITES)
-        || (ruling.liveness().isSilentAlone(limits()) && signs.peek().hasNewLeader());
+        || (ruling.liveness().isSilentAlone(limits()) && liveness.peek().hasNewLeader());
   }
 
   /**
@@ -226,7 +222,7 @@ public final class MemberHealth {
    * it has no leader. If the member still has none, it will report that again.
    */
   public void leaderElected() {
-    signs.leaderElected();
+    liveness.leaderElected();
     setLeaderless(false);
   }
 
@@ -235,7 +231,7 @@ public final class MemberHealth {
    * identification alone says little, because it may have included the loading of classes.
    */
   public OptionalLong confirmedRoundTrip() {
-    return signs.confirmedRoundTrip();
+    return liveness.confirmedRoundTrip();
   }
 
   /** Returns whether attempts on this path should prefer other members. */
@@ -343,8 +339,8 @@ public final class MemberHealth {
   }
 
   /** Returns whether the connection leads to an L7 load balancer. */
-  public boolean isBalancer() {
-    return isBalancer;
+  public boolean isL7LoadBalancer() {
+    return isL7LoadBalancer;
   }
 
   /**
@@ -352,7 +348,7 @@ public final class MemberHealth {
    * different member. etcd's gRPC proxy does not do that.
    */
   public boolean balancesStreams() {
-    return isBalancer && !isProxy;
+    return isL7LoadBalancer && !isProxy;
   }
 
   /**
@@ -410,6 +406,6 @@ public final class MemberHealth {
    * unknown.
    */
   public long responseTime() {
-    return Math.max(signs.peek().presentTime(clock().nanoTime(), ruling), cluster.hashingTime());
+    return Math.max(liveness.peek().presentTime(clock().nanoTime(), ruling), cluster.hashingTime());
   }
 }

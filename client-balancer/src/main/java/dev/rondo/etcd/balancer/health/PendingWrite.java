@@ -1,9 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
+import dev.rondo.etcd.balancer.health.Limits.FailoverLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +75,7 @@ public final class PendingWrite {
    * @param hasMet whether there has been an election since the login started
    */
   public void loginMetElection(boolean hasMet, MemberHealth member, long startedAt) {
-    mayBeLost = hasMet && member.signs().peek().isPromptSince(startedAt);
+    mayBeLost = hasMet && member.liveness().peek().isPromptSince(startedAt);
   }
 
   /**
@@ -88,24 +87,24 @@ public final class PendingWrite {
   }
 
   /**
-   * Advances the check by one tick, and returns whether {@code witness} should get a quorum probe.
+   * Advances the check by one tick, and returns whether {@code probed} should get a quorum probe.
    *
    * @param waited the write's age minus the extra time for uploads
-   * @param witness the member whose probes are compared with the write. This is the write's own
+   * @param probed the member whose probes are compared with the write. This is the write's own
    *     member, unless that member's connection accepts no more probes
    */
-  public boolean tick(long waited, MemberHealth witness) {
-    if (!mayBeLost || isLost || waited < witness.limits().lostWrite(level)) {
+  public boolean tick(long waited, MemberHealth probed) {
+    if (!mayBeLost || isLost || waited < probed.limits().lostWrite(level)) {
       return false;
     }
     untilProbe -= TICK;
-    if (probeDueAt != null && witness.isCurrentAt(probeDueAt)) {
+    if (probeDueAt != null && probed.isCurrentAt(probeDueAt)) {
       isLost = wasOvertaken;
       wasOvertaken = true;
       probeDueAt = null;
-      untilProbe = Limits.doubled(MoveLimits.LOST_WRITE_PROBE_DELAY, 2 * level);
+      untilProbe = Limits.doubled(FailoverLimits.LOST_WRITE_PROBE_DELAY, 2 * level);
     } else if (probeDueAt == null && untilProbe <= 0) {
-      probeDueAt = witness.clock().nanoTime();
+      probeDueAt = probed.clock().nanoTime();
     }
     return probeDueAt != null;
   }

@@ -1,14 +1,13 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 import static dev.rondo.etcd.balancer.health.WantedAction.HEARTBEAT;
 import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
-import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
  * Decides when a member has to prove that it is in contact with a quorum. The proof is a quorum

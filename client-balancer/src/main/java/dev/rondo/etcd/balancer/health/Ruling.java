@@ -3,8 +3,6 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.util.OptionalLong;
 import java.util.Set;
 

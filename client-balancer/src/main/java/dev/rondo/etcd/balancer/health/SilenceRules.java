@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 import static dev.rondo.etcd.balancer.health.WantedAction.CHECK_HEALTH;
 import static dev.rondo.etcd.balancer.health.WantedAction.DISCONNECT;
 import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_CALLS;
@@ -8,18 +9,16 @@ import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_WRITES;
 import static dev.rondo.etcd.balancer.health.WantedAction.HOLD_WRITES;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
+import dev.rondo.etcd.balancer.health.Limits.FailoverLimits;
+import dev.rondo.etcd.balancer.health.Limits.UploadLimits;
 import dev.rondo.etcd.balancer.health.Liveness.Elsewhere;
 import dev.rondo.etcd.balancer.health.Liveness.Probed;
 import dev.rondo.etcd.balancer.health.Liveness.Quiet;
 import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
-import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 import java.util.OptionalLong;
 
 /**
@@ -123,12 +122,12 @@ import java.util.OptionalLong;
  *       retransmissions are far apart by then.
  *   <li>At a frozen leader, writes wait until the other members have elected a new leader.
  *   <li>At a member that keeps answering health checks, each answer restarts the count, so the
- *       calls can wait until their own deadlines. ({@code CallMover} still gives up a write one
+ *       calls can wait until their own deadlines. ({@code CallFailover} still gives up a write one
  *       election timeout after a new leader has been elected.)
  * </ul>
  *
  * <p>A watch that could not resume elsewhere also keeps the connection open. The client gives it up
- * after {@link MoveLimits#STRANDED_WATCH_IN_SILENCE} without a sign of life.
+ * after {@link FailoverLimits#STRANDED_WATCH_IN_SILENCE} without a sign of life.
  *
  * <p>The client also gives up these calls and watches if the event loop has been blocked for {@link
  * Limits#fallbackDisconnect}, because a new connection can use another event loop.
@@ -231,7 +230,7 @@ final class SilenceRules {
         };
     // Behind an L7 load balancer, the answer may come from any member.
     long silentFor =
-        isAlive && !member.connection.isBalancer()
+        isAlive && !member.connection.isL7LoadBalancer()
             ? -member.limits.probeTimeout()
             : before.silentFor();
     return new Probed(
@@ -342,7 +341,7 @@ final class SilenceRules {
       }
       member.wantIf(
           GIVE_UP_WATCHES,
-          hasRetransmitted && probed.aloneFor() >= MoveLimits.STRANDED_WATCH_IN_SILENCE);
+          hasRetransmitted && probed.aloneFor() >= FailoverLimits.STRANDED_WATCH_IN_SILENCE);
     }
   }
 
@@ -359,7 +358,7 @@ final class SilenceRules {
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED
         && member.connection.isOpen()
-        && !(member.connection.isBalancer() && probed.isAlive())
+        && !(member.connection.isL7LoadBalancer() && probed.isAlive())
         && probed.aloneFor() >= Math.max(TICK, Limits.wholeTicks(member.limits.probeTimeout() / 4))
         && (probed.elsewhere().isHeard() || probed.waited() >= holdTime(member) / 2);
   }
@@ -376,7 +375,8 @@ final class SilenceRules {
         probed.aloneFor() >= member.limits.disconnect() + probed.stalled() + probed.allowance()
             && !isLinkCongested(member);
     boolean isNotServing =
-        member.life.healthReply() == HealthReply.NOT_SERVING && !member.connection.isBalancer();
+        member.life.healthReply() == HealthReply.NOT_SERVING
+            && !member.connection.isL7LoadBalancer();
     return probed.waited() >= member.limits.fallbackDisconnect() + probed.allowance()
         || (probed.elsewhere().isComparable() && (isLateAlone || isNotServing));
   }

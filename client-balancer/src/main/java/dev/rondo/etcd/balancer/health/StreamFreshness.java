@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.health;
 
-import dev.rondo.etcd.balancer.limits.Limits;
 import java.util.OptionalLong;
 
 /**

@@ -1,8 +1,6 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
-
-import dev.rondo.etcd.balancer.limits.Limits;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
 /**
  * Detects a stuck watch stream behind an L7 load balancer, by comparing the stream's revision with

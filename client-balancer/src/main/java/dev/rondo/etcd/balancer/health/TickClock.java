@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 

@@ -34,14 +34,14 @@ public enum WantedAction {
    * Advise the owners of the member's streams to fail over. Each watch then has to resume
    * elsewhere.
    */
-  MOVE_STREAMS,
+  FAIL_OVER_STREAMS,
   /**
    * Force the streams that have stayed at the member despite the advice to fail over. Only stranded
    * watches, which could not resume elsewhere, may still stay.
    */
   EVICT_STREAMS,
   /** Retry waiting logins on another member, at the cost of another password hash. */
-  MOVE_LOGINS,
+  FAIL_OVER_LOGINS,
   /**
    * Abandon the connection: route no more calls to it, and fail over its streams and all of its
    * attempts that can be retried. The connection is closed once no other call or stranded watch is

@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Predicate;

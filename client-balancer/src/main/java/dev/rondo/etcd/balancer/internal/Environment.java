@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import io.grpc.ManagedChannelBuilder;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

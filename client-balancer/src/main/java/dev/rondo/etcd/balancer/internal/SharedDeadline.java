@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
-import dev.rondo.etcd.balancer.internal.time.Durations;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

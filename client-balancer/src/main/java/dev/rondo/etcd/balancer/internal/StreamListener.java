@@ -18,38 +18,38 @@ public interface StreamListener<R> {
 
   /**
    * Called when the stream should fail over, because another member would serve it better. Running
-   * {@code move} ends the stream with a failure, so that the owner can open a new one.
+   * {@code failOver} ends the stream with a failure, so that the owner can open a new one.
    *
    * <p>If a failover is expensive, the owner may postpone it. This method is then called again
    * every second. Once the member has not confirmed for 10 s that it is up to date, {@link
-   * #onMoveUrged} follows.
+   * #onFailoverUrged} follows.
    */
-  default void onMoveAdvised(Runnable move) {
-    move.run();
+  default void onFailoverAdvised(Runnable failOver) {
+    failOver.run();
   }
 
   /**
    * Called when a watch stream has to fail over, because its member has been faulty for 10 s or the
    * client has disconnected from it. The owner may keep the stream only for watches that a failover
-   * would end. This method is then called again every second, until the owner runs {@code move}, or
-   * the balancer gives up on the member and ends the stream.
+   * would end. This method is then called again every second, until the owner runs {@code
+   * failOver}, or the balancer gives up on the member and ends the stream.
    */
-  default void onMoveUrged(Runnable move) {
-    move.run();
+  default void onFailoverUrged(Runnable failOver) {
+    failOver.run();
   }
 
   /**
    * Called once when the stream is about to be moved although its TCP connection may still work,
    * for example because that connection is being replaced. This gives the owner time to prepare.
-   * Running {@code move} ends the stream with a failure, and the stream is ended after 0.5 s
+   * Running {@code failOver} ends the stream with a failure, and the stream is ended after 0.5 s
    * regardless.
    *
    * <p>This method is called only for streams that have a {@linkplain RpcStream#setProgressRequest
    * progress request}, and for lease renewal streams whose server is shutting down. Other streams
    * are ended immediately.
    */
-  default void onMovePlanned(Runnable move) {
-    move.run();
+  default void onFailoverPlanned(Runnable failOver) {
+    failOver.run();
   }
 
   /**

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.internal;
 
-import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

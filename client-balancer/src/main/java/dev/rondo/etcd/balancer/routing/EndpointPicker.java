@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.routing;
 
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.health.ReadPath;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;

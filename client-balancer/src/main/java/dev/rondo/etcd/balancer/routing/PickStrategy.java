@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.routing;
 
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -74,7 +74,7 @@ public final class RoutingRules {
    * @param here the verdict of the attempt's current member
    * @param elsewhere the verdicts of the members that could serve the attempt instead
    */
-  public static boolean mustLeave(
+  public static boolean mustFailOver(
       Traffic traffic, MemberVerdict here, Collection<MemberVerdict> elsewhere) {
     if (here == MemberVerdict.SILENT && traffic != Traffic.STREAM) {
       return elsewhere.stream().anyMatch(RoutingRules::mayStart);

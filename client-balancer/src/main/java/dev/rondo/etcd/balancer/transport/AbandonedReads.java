@@ -44,6 +44,6 @@ final class AbandonedReads {
    * because behind an L7 load balancer it is what ends a read that is stuck at a frozen member.
    */
   boolean holdsBack(CallAttempt attempt) {
-    return isOverloaded && attempt.isRead() && !attempt.isCopy();
+    return isOverloaded && attempt.isRead() && !attempt.isHedge();
   }
 }

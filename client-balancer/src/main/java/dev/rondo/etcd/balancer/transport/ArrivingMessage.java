@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.TickClock;
-import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
  * Tracks a response that arrives in several parts, so that the client can tell a slow transfer from

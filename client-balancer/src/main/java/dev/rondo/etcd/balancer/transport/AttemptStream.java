@@ -1,17 +1,17 @@
 package dev.rondo.etcd.balancer.transport;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
+import dev.rondo.etcd.balancer.health.Limits;
+import dev.rondo.etcd.balancer.health.Limits.FailoverLimits;
+import dev.rondo.etcd.balancer.health.Limits.UploadLimits;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.ReadPath;
 import dev.rondo.etcd.balancer.health.TickClock;
-import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
-import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
-import dev.rondo.etcd.balancer.limits.Uploads;
-import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.health.Uploads;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -69,9 +69,9 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile int openSince = -1; // in ticks; see openFor()
   private boolean hasTrailers; // confined to the event loop
   private int evictions; // confined to gRPC's synchronization context
-  private int copies; // confined to gRPC's synchronization context
+  private int hedges; // confined to gRPC's synchronization context
   // The age at which a planned failover is enforced. Confined to gRPC's synchronization context.
-  private long plannedMoveDeadline;
+  private long plannedFailoverDeadline;
 
   // The age at which the owner of a watch stream is next urged to fail over. Confined likewise.
   private long nextUrge;
@@ -130,7 +130,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private Purpose purpose() {
     if (isWrite()) {
       return kind() == CallAttempt.Kind.WRITE ? Purpose.PLAIN_WRITE : Purpose.REPEATABLE_WRITE;
-    } else if (mayMove()) {
+    } else if (mayFailOver()) {
       return attempt.request().requiredMember() == RequiredMember.QUORUM
           ? Purpose.LINEARIZABLE_READ
           : Purpose.READ;
@@ -175,7 +175,7 @@ public final class AttemptStream extends ClientStreamTracer {
    * answered probe does not prove that this request has arrived.
    */
   public long waitedAfterAllUploads() {
-    Uploads uploads = health.signs().uploads();
+    Uploads uploads = health.liveness().uploads();
     return uploads.hasArrived(startNanos, upload)
         ? waited()
         : Math.min(waited(), age() - uploads.allowance());
@@ -236,7 +236,7 @@ public final class AttemptStream extends ClientStreamTracer {
    * CallAttempt.Kind#READ}), is not pinned to one member, and is not currently receiving its
    * response.
    */
-  public boolean mayMove() {
+  public boolean mayFailOver() {
     return kind() == CallAttempt.Kind.READ
         && attempt.request().pinned() == null
         && !isReceivingFor(0);
@@ -262,13 +262,13 @@ public final class AttemptStream extends ClientStreamTracer {
         && attempt.request().requiredMember().path() == path;
   }
 
-  /** Returns how many hedged copies of this read have been sent. */
-  public int copies() {
-    return copies;
+  /** Returns how often this read has been hedged. */
+  public int hedges() {
+    return hedges;
   }
 
-  public void copySent() {
-    copies++;
+  public void hedgeSent() {
+    hedges++;
   }
 
   /** Returns whether {@link #evict} has been called. The attempt may still be in flight. */
@@ -291,42 +291,43 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /**
    * Starts a planned failover if this is a long-lived stream. The stream's owner gets up to {@link
-   * MoveLimits#PLANNED_MOVE} to prepare, and chooses when within that time the stream is evicted.
+   * FailoverLimits#PLANNED_FAILOVER} to prepare, and chooses when within that time the stream is
+   * evicted.
    */
-  void planMove(Status why) {
+  void planFailover(Status why) {
     MonitoredStream stream = attempt.monitoredStream();
     if (stream != null) {
-      plannedMoveDeadline = age() + MoveLimits.PLANNED_MOVE;
-      stream.planMove(() -> attempt.evict(why));
+      plannedFailoverDeadline = age() + FailoverLimits.PLANNED_FAILOVER;
+      stream.planFailover(() -> attempt.evict(why));
     }
   }
 
   /**
    * Forces a long-lived stream to fail over although its connection stays open. The first call
-   * starts a {@linkplain #planMove planned failover}, and a later call evicts the stream once the
-   * owner's time is up. Must be called at each tick until the stream has ended.
+   * starts a {@linkplain #planFailover planned failover}, and a later call evicts the stream once
+   * the owner's time is up. Must be called at each tick until the stream has ended.
    */
   public void leave(Status why) {
-    if (plannedMoveDeadline == 0) {
-      planMove(why);
-    } else if (!isPreparingMove()) {
+    if (plannedFailoverDeadline == 0) {
+      planFailover(why);
+    } else if (!isPreparingFailover()) {
       evict(why);
     }
   }
 
-  boolean isPreparingMove() {
-    return age() < plannedMoveDeadline && attempt.evictionReason() == null;
+  boolean isPreparingFailover() {
+    return age() < plannedFailoverDeadline && attempt.evictionReason() == null;
   }
 
   /**
    * Evicts the attempt, which means cancelling it so that the call can be retried on another
    * member. The monitor calls this method again at each tick while the attempt is still in flight.
-   * If gRPC has not closed the attempt within {@link MoveLimits#EVICTION}, the event loop must have
-   * terminated or be blocked. This method then fails the attempt directly, and reports the broken
-   * event loop.
+   * If gRPC has not closed the attempt within {@link FailoverLimits#EVICTION}, the event loop must
+   * have terminated or be blocked. This method then fails the attempt directly, and reports the
+   * broken event loop.
    */
   public void evict(Status why) {
-    if (++evictions * TICK <= MoveLimits.EVICTION) {
+    if (++evictions * TICK <= FailoverLimits.EVICTION) {
       attempt.evict(why);
     } else {
       end(why);
@@ -346,7 +347,7 @@ public final class AttemptStream extends ClientStreamTracer {
       evict(why);
     } else if (age() >= nextUrge) {
       nextUrge = age() + Limits.REPEAT;
-      stream.urgeMove(() -> attempt.evict(why));
+      stream.urgeFailover(() -> attempt.evict(why));
     }
   }
 
@@ -384,7 +385,7 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void outboundMessage(int sequence) {
     if (kind() == CallAttempt.Kind.STREAM) {
-      health.signs().expectResponse();
+      health.liveness().expectResponse();
       if (openSince < 0) {
         openSince = clock.now();
       }
@@ -397,9 +398,9 @@ public final class AttemptStream extends ClientStreamTracer {
       return; // only long-lived streams send further requests, and those are small
     }
     if (bytes > UploadLimits.MAX_SMALL_BYTES) {
-      upload = health.signs().uploads().start(bytes);
+      upload = health.liveness().uploads().start(bytes);
     }
-    allowance = health.signs().uploads().allowance();
+    allowance = health.liveness().uploads().allowance();
     requestBytes = bytes;
     hasRequest = true;
     if (upload != null && !connection.contains(this)) { // the attempt has already been removed
@@ -410,7 +411,7 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundHeaders() {
     progress = Progress.ANSWERED;
-    health.signs().dataReceived();
+    health.liveness().dataReceived();
   }
 
   @Override
@@ -429,7 +430,7 @@ public final class AttemptStream extends ClientStreamTracer {
     if (kind() != CallAttempt.Kind.STREAM) {
       connection.inbound().countResponse(bytes);
     }
-    health.signs().dataReceived();
+    health.liveness().dataReceived();
   }
 
   @Override
@@ -452,7 +453,7 @@ public final class AttemptStream extends ClientStreamTracer {
     remove();
     boolean isEndedByMember = connection.inbound().streamClosed(status, hasTrailers);
     if (FailureReason.isProxyError(status)) {
-      health.signs().expectResponse();
+      health.liveness().expectResponse();
     } else if (!isEndedByMember && isUnanswered() && attempt.evictionReason() == null) {
       connection.doubt(attempt.token());
     }
@@ -463,7 +464,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   private void reportSuccess() {
     long took = clock.nanoTime() - startNanos;
-    health.signs().responded(took);
+    health.liveness().responded(took);
     if (kind() == CallAttempt.Kind.READ) {
       health.calls(/* areWrites= */ false).add(age());
     }

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.Status;
@@ -82,7 +82,7 @@ public final class CallAttempt {
   private @Nullable Hedge hedge; // set before the attempt starts
   private @Nullable Token token; // set before the attempt starts
   private boolean isRead; // set before the attempt starts
-  private boolean isCopy; // set before the attempt starts
+  private boolean isHedge; // set before the attempt starts
   private long knownTerm; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the latest; null until gRPC creates one
@@ -125,14 +125,15 @@ public final class CallAttempt {
    * @param hedge the hedged read that this attempt belongs to, as the original or as a copy; null
    *     if the call may not be hedged. Only reads that may be hedged are timed for the detection of
    *     slow members
-   * @param isCopy whether this attempt is the extra copy of a hedged read
+   * @param isHedge whether this attempt is the extra copy of a hedged read
    */
-  public void setUnary(Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isCopy) {
+  public void setUnary(
+      Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isHedge) {
     this.traits = rpc.traits();
     this.isRead = rpc.kind() == Rpc.Idempotency.READ;
     this.earlierEvictions = earlierEvictions;
     this.hedge = hedge;
-    this.isCopy = isCopy;
+    this.isHedge = isHedge;
   }
 
   /**
@@ -216,11 +217,11 @@ public final class CallAttempt {
    * hedged, if this attempt is itself a copy, or if the read is already over.
    */
   public @Nullable Hedge hedge() {
-    return isCopy || isSuperseded() ? null : hedge;
+    return isHedge || isSuperseded() ? null : hedge;
   }
 
-  public boolean isCopy() {
-    return isCopy;
+  public boolean isHedge() {
+    return isHedge;
   }
 
   /**

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
+import dev.rondo.etcd.balancer.internal.runtime.NettyThreadLocals;
 import io.grpc.ManagedChannel;
 import java.util.function.Supplier;
 

@@ -1,16 +1,16 @@
 package dev.rondo.etcd.balancer.transport;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
+import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.ConnectionState;
+import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
@@ -69,7 +69,7 @@ public final class EndpointConnection {
    * connection does not lead to an L7 load balancer. If a load balancer chooses among three members
    * at random, six responses all come from the same member only once in 243 times.
    */
-  private static final int RESPONSES_TO_RULE_OUT_BALANCER = 6;
+  private static final int RESPONSES_TO_RULE_OUT_L7 = 6;
 
   private final Subchannel subchannel;
   private final MemberHealth health;
@@ -85,7 +85,7 @@ public final class EndpointConnection {
   private volatile MemberKey member;
   private volatile Runnable onOtherMember = () -> {};
   private volatile Runnable onOtherCluster = () -> {};
-  private final AtomicInteger responsesToRuleOutBalancer = new AtomicInteger();
+  private final AtomicInteger responsesToRuleOutL7 = new AtomicInteger();
   private final AtomicInteger foreignResponsesInARow = new AtomicInteger();
   private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
   private volatile long firstMemberId; // from the first response that has one; 0 until then
@@ -142,12 +142,12 @@ public final class EndpointConnection {
    * Sets the callbacks for a response whose member ID or cluster ID differs from the first response
    * on this connection. They may run on any thread.
    *
-   * @param mayBeBalancer whether to {@linkplain #mayBeBalancer suspect an L7 load balancer} until
-   *     enough responses have come from the same member
+   * @param mayBeL7LoadBalancer whether to {@linkplain #mayBeL7LoadBalancer suspect an L7 load
+   *     balancer} until enough responses have come from the same member
    */
   public void observeResponders(
-      boolean mayBeBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
-    responsesToRuleOutBalancer.set(mayBeBalancer ? RESPONSES_TO_RULE_OUT_BALANCER : 0);
+      boolean mayBeL7LoadBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
+    responsesToRuleOutL7.set(mayBeL7LoadBalancer ? RESPONSES_TO_RULE_OUT_L7 : 0);
     this.onOtherMember = onOtherMember;
     this.onOtherCluster = onOtherCluster;
   }
@@ -156,8 +156,8 @@ public final class EndpointConnection {
    * Returns whether the connection may lead to an L7 load balancer, because there have been too few
    * responses to show that all requests reach the same member.
    */
-  public boolean mayBeBalancer() {
-    return responsesToRuleOutBalancer.get() > 0;
+  public boolean mayBeL7LoadBalancer() {
+    return responsesToRuleOutL7.get() > 0;
   }
 
   /**
@@ -183,12 +183,12 @@ public final class EndpointConnection {
       term = header.getRaftTerm();
     }
     long memberId = header.getMemberId();
-    if (memberId != 0 && mayBeBalancer()) {
-      responsesToRuleOutBalancer.decrementAndGet();
+    if (memberId != 0 && mayBeL7LoadBalancer()) {
+      responsesToRuleOutL7.decrementAndGet();
     }
     if (firstMemberId == 0) {
       firstMemberId = memberId;
-    } else if (memberId != firstMemberId && memberId != 0 && !health.isBalancer()) {
+    } else if (memberId != firstMemberId && memberId != 0 && !health.isL7LoadBalancer()) {
       onOtherMember.run();
     }
     return true;
@@ -196,7 +196,7 @@ public final class EndpointConnection {
 
   /** Returns whether the last several responses have all come from another cluster. */
   public boolean leadsOnlyToOtherCluster() {
-    return foreignResponsesInARow.get() >= RESPONSES_TO_RULE_OUT_BALANCER;
+    return foreignResponsesInARow.get() >= RESPONSES_TO_RULE_OUT_L7;
   }
 
   /** Returns the highest Raft term in the response headers on this connection. */
@@ -213,9 +213,9 @@ public final class EndpointConnection {
   }
 
   /** Records that this connection leads to an L7 load balancer, and so to several members. */
-  public void becomeBalancer() {
+  public void becomeL7LoadBalancer() {
     member = MemberKey.unidentified(endpoint());
-    health.becomeBalancer(/* isProxy= */ false);
+    health.becomeL7LoadBalancer(/* isProxy= */ false);
   }
 
   void proxyRecognized() {
@@ -361,7 +361,7 @@ public final class EndpointConnection {
         isReady,
         isOpen,
         isVoter,
-        health.isBalancer(),
+        health.isL7LoadBalancer(),
         isReceiving(),
         isSaturated(),
         stalledFor,
@@ -538,13 +538,13 @@ public final class EndpointConnection {
   public void becomeReady(long memberId, Duration roundTrip) {
     member = new MemberKey(endpoint(), memberId);
     if (memberId == 0) {
-      responsesToRuleOutBalancer.set(0); // without a member ID, responses cannot be compared
+      responsesToRuleOutL7.set(0); // without a member ID, responses cannot be compared
     }
     isReady = true;
     wasReady = true;
     permits = new StreamPermits(netty.maxStreams());
     netty.observeReads(inbound);
-    health.signs().identified(roundTrip.toNanos());
+    health.liveness().identified(roundTrip.toNanos());
   }
 
   /**
@@ -571,7 +571,7 @@ public final class EndpointConnection {
    * long-lived streams first get a short time to prepare their failover.
    */
   public void retire(Status why) {
-    attempts.forEach(attempt -> attempt.planMove(why));
+    attempts.forEach(attempt -> attempt.planFailover(why));
     drain(why);
   }
 
@@ -672,7 +672,7 @@ public final class EndpointConnection {
       } else if (isKeptWatch(attempt)) {
         isAwaited = true;
         attempt.evictUnlessStranded(why);
-      } else if ((attempt.kind() == CallAttempt.Kind.STREAM && !attempt.isPreparingMove())
+      } else if ((attempt.kind() == CallAttempt.Kind.STREAM && !attempt.isPreparingFailover())
           || (isUnresponsive && attempt.kind() != CallAttempt.Kind.BLOCKING)) {
         attempt.evict(why);
       }

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

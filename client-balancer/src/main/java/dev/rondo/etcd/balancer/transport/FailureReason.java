@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Causes;
-import dev.rondo.etcd.balancer.libraries.LibraryAdvice;
+import dev.rondo.etcd.balancer.internal.runtime.LibraryAdvice;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.NotSslRecordException;

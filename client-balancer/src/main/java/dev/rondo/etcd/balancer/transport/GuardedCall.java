@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.libraries.NettyThreadLocals;
+import dev.rondo.etcd.balancer.internal.runtime.NettyThreadLocals;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.LivenessTracker;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.TickClock;
-import dev.rondo.etcd.balancer.limits.Limits;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,7 +19,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  * sees each socket read.
  */
 final class InboundTraffic extends ChannelInboundHandlerAdapter {
-  private final LivenessTracker signs;
+  private final LivenessTracker liveness;
   private final TickClock clock;
   private final ArrivingMessage packets; // socket reads since the last complete message
   // Whether the last response came from etcd. If not, socket reads may be a proxy's error page.
@@ -29,7 +29,7 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
   private volatile int burstTick = -1; // -1 before the first burst
 
   InboundTraffic(MemberHealth health) {
-    this.signs = health.signs();
+    this.liveness = health.liveness();
     this.clock = health.clock();
     this.packets = new ArrivingMessage(clock);
   }
@@ -42,7 +42,7 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
       } else {
         packets.begin();
       }
-      signs.dataReceived();
+      liveness.dataReceived();
     }
     context.fireChannelRead(data);
   }
@@ -69,7 +69,7 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
   void responseArrived() {
     isFromMember = true;
     packets.end();
-    signs.dataReceived();
+    liveness.dataReceived();
   }
 
   /**

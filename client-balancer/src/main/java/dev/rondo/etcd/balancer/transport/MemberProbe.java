@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
+import dev.rondo.etcd.balancer.health.Limits.ProbeLimits;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

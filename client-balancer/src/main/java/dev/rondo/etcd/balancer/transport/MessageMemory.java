@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.libraries.NettyFlightRecorder;
+import dev.rondo.etcd.balancer.internal.runtime.NettyFlightRecorder;
 import io.grpc.CallOptions;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyChannelBuilder;

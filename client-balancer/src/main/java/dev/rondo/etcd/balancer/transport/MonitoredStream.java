@@ -49,24 +49,24 @@ public interface MonitoredStream {
    * Advises the owner to fail over, because another member would serve the stream better. The owner
    * may choose to stay.
    *
-   * @param move ends the stream when the owner runs it
+   * @param failOver ends the stream when the owner runs it
    */
-  void adviseMove(Runnable move);
+  void adviseFailover(Runnable failOver);
 
   /**
    * Tells the owner to fail over everything that can continue at another member.
    *
-   * @param move ends the stream. The owner runs it unless a watch on the stream is stranded
+   * @param failOver ends the stream. The owner runs it unless a watch on the stream is stranded
    */
-  void urgeMove(Runnable move);
+  void urgeFailover(Runnable failOver);
 
   /**
    * Tells the owner that the stream must fail over shortly, for example because its connection is
    * ending, so that the owner can prepare.
    *
-   * @param move ends the stream. The owner runs it as soon as it is ready
+   * @param failOver ends the stream. The owner runs it as soon as it is ready
    */
-  void planMove(Runnable move);
+  void planFailover(Runnable failOver);
 
   /** Tells the stream whether its member may be out of date. Called at each tick. */
   void setStale(boolean isStale);

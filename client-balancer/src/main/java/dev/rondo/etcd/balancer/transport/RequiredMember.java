@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.health.ReadPath;
 
 /** Which of the connected members can serve an attempt. */
 public enum RequiredMember {

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;

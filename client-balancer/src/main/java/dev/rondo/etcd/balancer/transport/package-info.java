@@ -13,7 +13,7 @@
  *       of the connection's {@code StreamPermits}.
  *   <li>gRPC opens an HTTP/2 stream. Its tracer, an {@code AttemptStream}, records whether the
  *       request has been sent and when data arrives.
- *   <li>If the member turns out to be faulty, the package {@code monitor} <em>evicts</em> the
+ *   <li>If the member turns out to be faulty, the package {@code member} <em>evicts</em> the
  *       attempt: it cancels the attempt, so that the call can be retried on another member. The
  *       monitor runs every 50 ms (one <em>tick</em>).
  * </ol>

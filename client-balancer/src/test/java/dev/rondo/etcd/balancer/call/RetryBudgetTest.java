@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer.health;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.monitor.FakeConnections;
+import dev.rondo.etcd.balancer.member.FakeConnections;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

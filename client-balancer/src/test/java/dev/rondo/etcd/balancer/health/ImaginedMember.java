@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
@@ -12,7 +12,6 @@ import dev.rondo.etcd.balancer.health.MemberEvidence.Life;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

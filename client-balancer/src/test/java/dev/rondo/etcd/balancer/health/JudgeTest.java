@@ -1,11 +1,10 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,20 +125,20 @@ class JudgeTest {
           HUNG_DISK           | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  |
           NOT_SERVING         | HEALTHY    | PLAIN_WRITE | GIVE_UP_WRITES  |
           FROZEN BLOCKED_LOOP |            | PLAIN_WRITE | GIVE_UP_WRITES  | 3100
-          LAGGING             | HEALTHY    | WATCHES     | MOVE_STREAMS    | 1200
+          LAGGING             | HEALTHY    | WATCHES     | FAIL_OVER_STREAMS    | 1200
           LAGGING             | HEALTHY    | WATCHES     | EVICT_STREAMS   | 11000
-          FROZEN BLOCKED_LOOP | HEALTHY    | WATCHES     | MOVE_STREAMS    |
+          FROZEN BLOCKED_LOOP | HEALTHY    | WATCHES     | FAIL_OVER_STREAMS    |
           FROZEN              | HEALTHY    | WATCHES     | GIVE_UP_WATCHES | 31900
           FROZEN              |            | WATCHES     | GIVE_UP_WATCHES |
           HUNG_DISK           | HEALTHY    | WATCHES     | GIVE_UP_WATCHES | 301000
           LAGGING             | HEALTHY    | WATCHES     | GIVE_UP_WATCHES | 301000
           LAGGING             |            | WATCHES     | GIVE_UP_WATCHES |
           FROZEN BLOCKED_LOOP |            | READ        | GIVE_UP_WATCHES | 3100
-          FROZEN              | HEALTHY    | LOGIN       | MOVE_LOGINS     | 1800
-          FROZEN              | BUSY       | LOGIN       | MOVE_LOGINS     | 4300
-          FROZEN              | LEARNER    | LOGIN       | MOVE_LOGINS     |
-          LAGGING             | HEALTHY    | LOGIN       | MOVE_LOGINS     | 850
-          LAGGING BUSY        | HEALTHY    | LOGIN       | MOVE_LOGINS     |
+          FROZEN              | HEALTHY    | LOGIN       | FAIL_OVER_LOGINS     | 1800
+          FROZEN              | BUSY       | LOGIN       | FAIL_OVER_LOGINS     | 4300
+          FROZEN              | LEARNER    | LOGIN       | FAIL_OVER_LOGINS     |
+          LAGGING             | HEALTHY    | LOGIN       | FAIL_OVER_LOGINS     | 850
+          LAGGING BUSY        | HEALTHY    | LOGIN       | FAIL_OVER_LOGINS     |
           """)
   void requestsEachActionAtTheExpectedTime(
       String member,

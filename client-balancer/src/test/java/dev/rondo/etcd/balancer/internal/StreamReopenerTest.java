@@ -5,8 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -58,7 +58,7 @@ class RoutingRulesTest {
 
   private static String leaving(MemberVerdict here, List<MemberVerdict> elsewhere) {
     return Stream.of(RoutingRules.Traffic.values())
-        .filter(traffic -> RoutingRules.mustLeave(traffic, here, elsewhere))
+        .filter(traffic -> RoutingRules.mustFailOver(traffic, here, elsewhere))
         .map(Enum::name)
         .collect(Collectors.joining(" "));
   }

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.transport;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static dev.rondo.etcd.balancer.health.Limits.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.monitor.FakeConnections;
+import dev.rondo.etcd.balancer.member.FakeConnections;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
-import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.StatusRequest;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.cluster.internal;
 
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.time.Duration;

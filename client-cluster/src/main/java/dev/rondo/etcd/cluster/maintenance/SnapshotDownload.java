@@ -14,7 +14,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.internal.CompletionExceptions;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.coordination.mirror.QueueSource.Contenders;
 import dev.rondo.etcd.coordination.recheck.QueueRecheck;
 import dev.rondo.etcd.coordination.shared.PendingWatches;

@@ -2,10 +2,10 @@ package dev.rondo.etcd.coordination.mirror;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.coordination.mirror;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

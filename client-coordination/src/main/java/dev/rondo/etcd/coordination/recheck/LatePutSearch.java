@@ -1,8 +1,8 @@
 package dev.rondo.etcd.coordination.recheck;
 
-import dev.rondo.etcd.balancer.internal.time.Durations;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

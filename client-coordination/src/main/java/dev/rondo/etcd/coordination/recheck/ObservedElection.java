@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.GetOptions;
 import dev.rondo.etcd.kv.watch.Watch;

@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.runtime.ObservedCall;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.TxnRequest;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.kv.batch;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnResponse;

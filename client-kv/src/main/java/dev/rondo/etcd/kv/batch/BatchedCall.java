@@ -11,7 +11,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
-import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.runtime.ObservedCall;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.TxnResponse;

@@ -3,7 +3,7 @@ package dev.rondo.etcd.kv.batch;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.kv.batch.BatchQueue.OutgoingBatch;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;

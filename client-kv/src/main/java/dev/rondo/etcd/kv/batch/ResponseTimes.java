@@ -1,6 +1,6 @@
 package dev.rondo.etcd.kv.batch;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
+import dev.rondo.etcd.balancer.internal.runtime.ListenerCalls;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
+import dev.rondo.etcd.balancer.internal.runtime.DefaultEndHandler;
 
 /**
  * Receives the changes of a {@link KeyCache}. Register it with {@link KeyCache#onChange}:

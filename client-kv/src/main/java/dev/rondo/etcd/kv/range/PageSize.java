@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.range;
 
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.rondo.etcd.kv.typed;
 
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
+import dev.rondo.etcd.balancer.internal.runtime.DefaultEndHandler;
 import dev.rondo.etcd.kv.cache.CacheEndedException;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 

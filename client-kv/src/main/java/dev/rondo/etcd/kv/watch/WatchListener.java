@@ -1,6 +1,6 @@
 package dev.rondo.etcd.kv.watch;
 
-import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
+import dev.rondo.etcd.balancer.internal.runtime.DefaultEndHandler;
 
 /**
  * A callback that receives the events of a watch. A lambda is enough to receive the events. To be

@@ -3,7 +3,7 @@ package dev.rondo.etcd.kv.watch;
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.write;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;

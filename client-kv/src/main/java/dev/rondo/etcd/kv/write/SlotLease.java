@@ -5,7 +5,7 @@ import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;

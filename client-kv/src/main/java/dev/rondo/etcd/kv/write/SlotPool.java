@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.balancer.internal.time.CloseWait;
+import dev.rondo.etcd.balancer.internal.runtime.CloseWait;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

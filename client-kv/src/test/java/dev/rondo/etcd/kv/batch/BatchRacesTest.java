@@ -9,7 +9,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.simulation.FakeCalls;

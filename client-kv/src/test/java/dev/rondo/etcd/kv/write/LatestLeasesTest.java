@@ -3,8 +3,8 @@ package dev.rondo.etcd.kv.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.kv.write.LatestLeases.WrittenLease;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;

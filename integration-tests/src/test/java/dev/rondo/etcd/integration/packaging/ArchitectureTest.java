@@ -84,18 +84,17 @@ class ArchitectureTest {
   /** The packages that may use unstable API of gRPC and Netty. */
   private static final String[] MAY_USE_UNSTABLE_API = {
     ROOT + ".balancer.channel",
-    ROOT + ".balancer.connector",
+    ROOT + ".balancer.connect",
     ROOT + ".balancer.routing",
-    ROOT + ".balancer.probe",
+    ROOT + ".balancer.member",
     ROOT + ".balancer.transport",
     ROOT + ".balancer.credentials",
-    ROOT + ".balancer.dns",
-    ROOT + ".balancer.libraries",
+    ROOT + ".balancer.internal.runtime",
     ESCAPE_HATCH,
     WIRE
   };
 
-  private static final String TIME = ROOT + ".balancer.internal.time";
+  private static final String RUNTIME = ROOT + ".balancer.internal.runtime";
 
   /** What reads a clock, draws a number, sets a timer or makes a thread. */
   private static final Pattern MACHINE =
@@ -219,7 +218,7 @@ class ArchitectureTest {
   void onlyTheSchedulerUsesClocksRandomNumbersTimersOrThreads() {
     noClasses()
         .that()
-        .resideOutsideOfPackages(TIME, WIRE)
+        .resideOutsideOfPackages(RUNTIME, WIRE)
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe("is of the machine", ArchitectureTest::isOfTheMachine))

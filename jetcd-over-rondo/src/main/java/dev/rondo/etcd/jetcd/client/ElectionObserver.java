@@ -1,7 +1,7 @@
 package dev.rondo.etcd.jetcd.client;
 
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.coordination.recheck.ObservedElection;
 import dev.rondo.etcd.jetcd.call.FailureStyle;

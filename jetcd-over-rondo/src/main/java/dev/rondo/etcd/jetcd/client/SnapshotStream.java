@@ -7,7 +7,7 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.cluster.internal.QuorumRead;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;

@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.StartingWatches;
 import dev.rondo.etcd.kv.AsyncKvClient;

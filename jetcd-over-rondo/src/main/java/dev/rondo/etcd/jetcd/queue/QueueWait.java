@@ -11,7 +11,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
 import dev.rondo.etcd.coordination.recheck.QueueRecheck;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.jetcd.settings;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import io.etcd.jetcd.ClientBuilder;
 import java.time.Duration;

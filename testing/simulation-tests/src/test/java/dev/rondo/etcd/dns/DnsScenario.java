@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
-import dev.rondo.etcd.balancer.dns.EmptyAnswerException;
+import dev.rondo.etcd.balancer.connect.EmptyAnswerException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;

@@ -3,7 +3,7 @@ package dev.rondo.etcd.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import java.util.Set;

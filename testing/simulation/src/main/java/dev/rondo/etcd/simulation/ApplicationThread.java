@@ -1,6 +1,6 @@
 package dev.rondo.etcd.simulation;
 
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.coordination.registry.sync;
 
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.balancer.internal.time.Durations;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Durations;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.coordination.registry.sync;
 
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.observed.LatestValue;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.LatestValue;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.balancer.observer.RedactedException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.kv.cache.sync;
 
-import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
+import dev.rondo.etcd.balancer.internal.runtime.BackgroundCodec;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.kv.cache.sync;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.DefaultEndHandler;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;

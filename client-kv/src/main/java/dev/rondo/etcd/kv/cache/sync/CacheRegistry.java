@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.cache.sync;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
+import dev.rondo.etcd.balancer.internal.runtime.StatusRegistry;
 import dev.rondo.etcd.kv.cache.CacheStatus;
 
 /** Tracks the open caches of a connection, so that their statuses can be listed. Thread-safe. */

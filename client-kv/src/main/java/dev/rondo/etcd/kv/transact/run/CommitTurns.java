@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.transact.run;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.internal.KeyText;
-import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
+import dev.rondo.etcd.balancer.internal.runtime.ListenerCalls;
 import dev.rondo.etcd.kv.typed.TypedChange;
 import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;

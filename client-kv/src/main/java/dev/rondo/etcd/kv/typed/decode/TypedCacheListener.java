@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
+import dev.rondo.etcd.balancer.internal.runtime.NamedSubscription;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheEnd;

@@ -3,7 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;

@@ -2,7 +2,7 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;

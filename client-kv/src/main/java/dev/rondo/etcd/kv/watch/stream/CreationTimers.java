@@ -1,8 +1,8 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.time.Duration;

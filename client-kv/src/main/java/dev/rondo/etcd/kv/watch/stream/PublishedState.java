@@ -2,8 +2,8 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.observed.Listeners;
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.Listeners;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.kv.watch.WatchStatus;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.runtime.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

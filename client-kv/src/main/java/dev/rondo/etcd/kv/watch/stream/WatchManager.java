@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
-import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.runtime.TaskLoop;
 import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import java.util.LinkedHashSet;

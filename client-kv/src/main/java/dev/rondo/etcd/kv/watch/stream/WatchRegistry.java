@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
+import dev.rondo.etcd.balancer.internal.runtime.StatusRegistry;
 import dev.rondo.etcd.kv.watch.WatchStatus;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchCancelRequest;
@@ -83,7 +83,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private final MemberFixes fixes;
   private final CatchUpGate catchingUp;
   private final ProgressRequests progress;
-  private final WatchMoves moves;
+  private final WatchFailover moves;
   private State state = State.OPEN;
   private int requested; // messages requested from gRPC that have not arrived yet
   private boolean isPaused; // true while the stream has requested no messages
@@ -118,7 +118,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     this.fixes = new MemberFixes(manager, rpc, creations::usesRequestedIds);
     this.catchingUp = new CatchUpGate(manager, this, fixes);
     this.progress = new ProgressRequests(manager, rpc, fixes, created.values(), this::endSearch);
-    this.moves = new WatchMoves(manager, created.values(), progress, fixes, this::retire);
+    this.moves = new WatchFailover(manager, created.values(), progress, fixes, this::retire);
     requestMessages();
   }
 
@@ -353,17 +353,17 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   @Override
-  public void onMoveAdvised(Runnable move) {
+  public void onFailoverAdvised(Runnable move) {
     moves.advised(rpc.isStale(), move);
   }
 
   @Override
-  public void onMoveUrged(Runnable move) {
+  public void onFailoverUrged(Runnable move) {
     moves.urged(move);
   }
 
   @Override
-  public void onMovePlanned(Runnable move) {
+  public void onFailoverPlanned(Runnable move) {
     if (created.isEmpty() || !fixes.isProgressOrdered()) {
       move.run();
       return;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.balancer.observer.RedactedException;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;

@@ -12,7 +12,7 @@
  *   <li>Why was a watch not created? See {@code WatchAttempts}, and {@code CreationTimers} if the
  *       member did not respond.
  *   <li>What keeps the resume revision of a quiet watch recent? {@code ProgressRequests}.
- *   <li>Why did a watch move to another member, or why not? See {@code WatchMoves}.
+ *   <li>Why did a watch move to another member, or why not? See {@code WatchFailover}.
  *   <li>Why did a watch end? See {@code ResumableWatch.end} and its callers.
  *   <li>What takes events out of a {@code WatchBuffer}? {@code WatchDelivery} for a listener,
  *       {@code BufferedWatchIterator} for an iterator, and {@code WatchSubscription} for a reactive

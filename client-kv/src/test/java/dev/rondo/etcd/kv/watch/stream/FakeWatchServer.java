@@ -11,7 +11,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.Event;
@@ -316,8 +316,8 @@ public final class FakeWatchServer extends FakeCalls {
     }
 
     /** Tells the client to move its watches because the member is shutting down. */
-    void planMove() {
-      tell(() -> listener.onMovePlanned(() -> end(failure(Code.UNAVAILABLE))));
+    void planFailover() {
+      tell(() -> listener.onFailoverPlanned(() -> end(failure(Code.UNAVAILABLE))));
     }
 
     /** Tells the client that the balancer is sending a progress request on this stream. */

@@ -29,7 +29,7 @@ class ProgressRequestTest {
     server.tellsAdministratorsOnly = isVersionRestricted;
     quietWatch();
 
-    server.stream().planMove();
+    server.stream().planFailover();
     fixture.advance(ofSeconds(1));
 
     assertThat(server.stream().creates().get(0).getStartRevision())
@@ -43,7 +43,7 @@ class ProgressRequestTest {
     quietWatch();
     FakeWatchStream first = server.stream();
 
-    first.planMove();
+    first.planFailover();
     fixture.run();
 
     assertThat(first.isOver).isTrue();
@@ -54,7 +54,7 @@ class ProgressRequestTest {
   void aPlannedMoveWaitsForAWatchToWhichTheProgressResponseDoesNotApply() {
     FakeWatchStream first = watchWithAnIncompleteRevision();
 
-    first.planMove();
+    first.planFailover();
     fixture.run();
 
     assertThat(first.progressRequests()).isEqualTo(1);

@@ -37,7 +37,7 @@ class WatchCleanupTest {
   void closingStopsAPlannedMove() {
     Watch watch = given.watch(heard);
     server.silent.add(A);
-    server.stream().planMove();
+    server.stream().planFailover();
     given.run();
 
     watch.close();

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.seeds.progress;
 
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.balancer.login.Login;
+import dev.rondo.etcd.balancer.credentials.Login;
 import dev.rondo.etcd.balancer.observer.CallObservation;
 import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.seeds.fault.FaultEffect;

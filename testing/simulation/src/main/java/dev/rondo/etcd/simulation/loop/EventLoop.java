@@ -1,6 +1,6 @@
 package dev.rondo.etcd.simulation.loop;
 
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

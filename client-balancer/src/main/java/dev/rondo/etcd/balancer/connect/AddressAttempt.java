@@ -1,0 +1,282 @@
+package dev.rondo.etcd.balancer.connect;
+
+import dev.rondo.etcd.api.DurationText;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.member.MemberReport;
+import dev.rondo.etcd.balancer.member.MonitoredConnection;
+import dev.rondo.etcd.balancer.member.ProbeSender;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.balancer.transport.ProxyTunnel;
+import io.grpc.Attributes;
+import io.grpc.ConnectivityStateInfo;
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.LoadBalancer.CreateSubchannelArgs;
+import io.grpc.LoadBalancer.Subchannel;
+import io.grpc.Status;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An attempt to connect to an endpoint at one of its addresses, as part of a {@link
+ * ConnectAttempt}. It creates a gRPC subchannel, waits for the handshake, asks the member for its
+ * identity, and checks that the member belongs to the right cluster. The result is either a usable
+ * connection or a {@link ConnectFailure}.
+ *
+ * <p>After a success, this object continues to receive the subchannel's state changes, and tells
+ * the {@link EndpointPool} when the connection is lost.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class AddressAttempt {
+
+  /** The delay before the identity probe is sent again after a transient error. */
+  private static final Duration PROBE_RETRY_DELAY = Duration.ofMillis(100);
+
+  /** An address of a type that no transport supports, so that connecting to it sends nothing. */
+  private static final SocketAddress NOWHERE = new SocketAddress() {};
+
+  private static final ConnectFailure UNIDENTIFIED =
+      ConnectFailure.of(
+          FailureKind.OTHER,
+          "the server at the last known address of the host does not report its cluster ID");
+
+  private enum Phase {
+    CONNECTING,
+    /** The connection is established, but the member has not been identified and accepted yet. */
+    IDENTIFYING,
+    /** The attempt has succeeded, and the connection has been handed to the attempt's owner. */
+    SUCCEEDED,
+    /** The attempt has failed, or was cancelled. */
+    ABANDONED
+  }
+
+  private final EndpointPool pool;
+  private final SocketAddress address;
+  private final SocketAddress dialed; // differs from address only in a simulation
+  private final boolean isAlone; // true if this will be the endpoint's only connection
+  private final BalancerContext context;
+  private final ConnectAttempt owner;
+  private final ServerVerification verification;
+  private final NettyView netty = new NettyView();
+  private final Subchannel subchannel;
+  private final EndpointConnection connection;
+  private final MonitoredConnection monitored;
+  private final Duration limit;
+  private final ConnectTimeout timeout;
+  private final long startedAt;
+  private Phase phase = Phase.CONNECTING;
+
+  AddressAttempt(EndpointPool pool, SocketAddress address, boolean isAlone, ConnectAttempt owner) {
+    this.pool = pool;
+    this.address = address;
+    this.isAlone = isAlone;
+    this.context = pool.context();
+    this.owner = owner;
+    this.startedAt = context.scheduler().nanoTime();
+    Endpoint endpoint = pool.endpoint();
+    this.verification = new ServerVerification(context, endpoint);
+    this.dialed = context.channel().dial(address);
+    this.subchannel = subchannel(endpoint, dialed);
+    this.connection =
+        new EndpointConnection(
+            endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
+    connection.observeResponders(
+        context.search().mayHideMembers() && !pool.isConnected(),
+        () -> context.synchronization().execute(() -> pool.onL7LoadBalancerDetected(connection)),
+        () -> context.synchronization().execute(() -> pool.onOtherCluster(connection)));
+    this.monitored =
+        MonitoredConnection.of(
+            connection,
+            new ProbeSender(connection, context.probes(), context.timers()),
+            netty,
+            () -> pool.unresponsive(connection));
+    context.monitor().add(monitored);
+    this.limit = pool.connectTimeout().current();
+    this.timeout =
+        new ConnectTimeout(context.timers(), netty, limit, () -> owner.hangs(this), this::timedOut);
+    subchannel.start(this::onStateChange);
+  }
+
+  private Subchannel subchannel(Endpoint endpoint, SocketAddress address) {
+    Attributes attributes =
+        netty
+            .addTo(Attributes.newBuilder())
+            .set(ProxyTunnel.TARGET, endpoint)
+            .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, verification.authority())
+            .build();
+    return context
+        .helper()
+        .createSubchannel(
+            CreateSubchannelArgs.newBuilder()
+                .setAddresses(new EquivalentAddressGroup(address, attributes))
+                .build());
+  }
+
+  SocketAddress address() {
+    return address;
+  }
+
+  void start() {
+    timeout.start();
+    connection.connect();
+  }
+
+  private void onStateChange(ConnectivityStateInfo change) {
+    try {
+      changed(change);
+    } catch (RuntimeException | Error e) {
+      context.synchronization().taskFailed();
+      throw e;
+    }
+  }
+
+  private void changed(ConnectivityStateInfo change) {
+    switch (change.getState()) {
+      case READY -> identifyMember();
+      case TRANSIENT_FAILURE -> {
+        disarmRetries();
+        if (!isOver()) {
+          fail(verification.explain(ConnectFailure.of(change.getStatus())));
+        }
+      }
+      case IDLE -> { // the connection is closed, or the server sent GOAWAY
+        if (phase != Phase.CONNECTING) {
+          lost();
+        }
+      }
+      case CONNECTING, SHUTDOWN -> {}
+    }
+  }
+
+  /**
+   * Keeps gRPC's own retries off the network. gRPC retries a failed subchannel until 5 s after its
+   * shutdown, and has no public option against that. The attributes stay, because the handlers of a
+   * new connection need them.
+   */
+  private void disarmRetries() {
+    Attributes attributes = subchannel.getAddresses().getAttributes();
+    subchannel.updateAddresses(List.of(new EquivalentAddressGroup(NOWHERE, attributes)));
+  }
+
+  private void lost() {
+    if (phase == Phase.SUCCEEDED) {
+      pool.lost(
+          connection, netty.hasReceivedGoAway() || context.channel().hasSimulatedGoAway(dialed));
+    } else {
+      fail(ConnectFailure.CONNECTION_LOST);
+    }
+  }
+
+  /** Asks the member for its identity. The connect timeout keeps running during this probe. */
+  private void identifyMember() {
+    if (phase == Phase.CONNECTING) {
+      phase = Phase.IDENTIFYING;
+      timeout.serverResponded();
+      probe();
+    }
+  }
+
+  private void probe() {
+    if (!isOver()) {
+      long start = context.scheduler().nanoTime();
+      monitored
+          .prober()
+          .identify(limit.toNanos(), (report, status) -> memberIdentified(report, status, start));
+    }
+  }
+
+  private void memberIdentified(@Nullable MemberReport report, Status status, long start) {
+    if (isOver()) {
+      return;
+    }
+    Duration took = context.scheduler().since(start);
+    if (report != null) {
+      timeout.cancel(); // the cluster check may wait for other members, which is not a timeout
+      admit(report, took);
+    } else if (FailureReason.isForeign(status) || FailureReason.isProxyError(status)) {
+      fail(ConnectFailure.of(status));
+    } else if (took.compareTo(limit) >= 0 || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      timedOut(); // the probe's deadline came first: unlike ConnectTimeout, it counts stalls
+    } else if (FailureReason.code(status).isTransient()) {
+      // Retry instead of using the member unidentified, because it may belong to another cluster.
+      context.timers().schedule(this::probe, PROBE_RETRY_DELAY);
+    } else if (owner.usesLastKnownAddresses()) {
+      fail(UNIDENTIFIED);
+    } else {
+      succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
+    }
+  }
+
+  private void admit(MemberReport report, Duration probeTime) {
+    Consumer<@Nullable Status> verdict =
+        mismatch -> {
+          if (mismatch == null) {
+            succeed(report, probeTime);
+          } else {
+            fail(ConnectFailure.of(mismatch));
+          }
+        };
+    if (!owner.usesLastKnownAddresses()) {
+      context.admission().check(pool.endpoint(), report, isAlone, verdict);
+    } else if (report.clusterId() == 0) {
+      fail(UNIDENTIFIED);
+    } else {
+      verdict.accept(context.admission().checkAtLastKnownAddress(report));
+    }
+  }
+
+  private void succeed(@Nullable MemberReport report, Duration probeTime) {
+    if (!isOver()) {
+      end(Phase.SUCCEEDED);
+      pool.connectTimeout().requestEnded(/* hasExpired= */ false);
+      pool.setConnectTime(context.scheduler().since(startedAt));
+      connection.becomeReady(report == null ? 0 : report.memberId(), probeTime);
+      owner.connected(this, monitored, report);
+    }
+  }
+
+  /**
+   * Fails the attempt with a timeout. The next attempt gets a longer timeout only if the handshake
+   * had completed, because more time does not help if the server does not accept connections.
+   */
+  private void timedOut() {
+    pool.connectTimeout().requestEnded(/* hasExpired= */ phase == Phase.IDENTIFYING);
+    fail(
+        ConnectFailure.of(
+            FailureKind.UNRESPONSIVE,
+            "no response from the server within " + DurationText.of(limit)));
+  }
+
+  private void fail(ConnectFailure why) {
+    if (!isOver()) {
+      cancel(why.status());
+      owner.failed(this, why);
+    }
+  }
+
+  /** Cancels the attempt, and closes its connection. */
+  void cancel(Status why) {
+    // Close the socket immediately only after the handshake, because etcd logs aborted handshakes.
+    boolean isHandshakeOver = phase == Phase.IDENTIFYING;
+    end(Phase.ABANDONED);
+    if (isHandshakeOver) {
+      connection.discard(why);
+    } else {
+      connection.drain(why);
+    }
+  }
+
+  private boolean isOver() {
+    return phase == Phase.SUCCEEDED || phase == Phase.ABANDONED;
+  }
+
+  private void end(Phase last) {
+    phase = last;
+    timeout.cancel();
+  }
+}
