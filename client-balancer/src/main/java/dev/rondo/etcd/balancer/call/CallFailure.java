@@ -12,8 +12,10 @@ import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
+import dev.rondo.etcd.balancer.routing.WriteHold;
 import dev.rondo.etcd.balancer.transport.Pin;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,14 +186,15 @@ record CallFailure(
    */
   private EtcdException notSent() {
     String timeout = timeoutText();
-    if (ifUnknown != Advice.UnknownOutcome.NONE && calls.context().channel().holdsWrites()) {
+    Set<WriteHold> holds = calls.context().channel().writeHolds();
+    if (ifUnknown != Advice.UnknownOutcome.NONE && holds.contains(WriteHold.UNANSWERED_PROBE)) {
       String detail =
           "the write was not sent within "
               + timeout
               + ", because etcd has stopped responding. Check the network and the etcd members";
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
     }
-    if (!calls.context().channel().awaitsLeader()) {
+    if (holds.stream().noneMatch(WriteHold::isAboutLeader)) {
       String detail =
           calls.withReasonOr(
               "The client may still be connecting; use a longer timeout",

@@ -28,6 +28,7 @@ import dev.rondo.etcd.balancer.member.LeaderTracker;
 import dev.rondo.etcd.balancer.member.MonitoredBalancer;
 import dev.rondo.etcd.balancer.member.NewClusterRules.Requirement;
 import dev.rondo.etcd.balancer.member.ProbeChannel;
+import dev.rondo.etcd.balancer.member.ProbeSchedule;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -61,6 +62,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final LeaderTracker tracker;
   private final LeaderMonitor leaders;
   private final AlarmMonitor alarms;
+  private final ProbeSchedule schedule;
   private final MemberSearch search;
   private final MemberOverview overview;
   private final BalancerContext context;
@@ -96,12 +98,17 @@ final class EndpointBalancer extends LoadBalancer {
     Duration usual = Duration.ofNanos(Limits.IDLE);
     Duration keepWarm = dropIn == null ? usual : Durations.min(usual, dropIn.keepWarm());
 
-    publisher = new PickerPublisher(helper, timers, settings.policy(), () -> leaders().callHeld());
+    publisher = new PickerPublisher(helper, timers, settings.policy(), this::probeIfDue);
     tracker = cluster.handOverLeader();
     var monitored =
         new MonitoredBalancer(
-            publisher::targets, tracker::leaderId, this::verdictChanged, this::onMonitorEvent);
-    monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, monitored);
+            publisher::targets,
+            tracker::leaderId,
+            this::judged,
+            this::probeIfDue,
+            this::verdictChanged,
+            this::onMonitorEvent);
+    monitor = new HealthMonitor(timers, settings.liveness(), monitored);
     leaders =
         new LeaderMonitor(
             timers,
@@ -111,7 +118,7 @@ final class EndpointBalancer extends LoadBalancer {
             monitor,
             channel.listener()::onEvent,
             this::publish);
-    alarms = new AlarmMonitor(timers, cluster, this::members, monitor::recheck);
+    alarms = new AlarmMonitor(cluster, this::members, monitor::recheck);
     search =
         new MemberSearch(
             timers,
@@ -126,6 +133,9 @@ final class EndpointBalancer extends LoadBalancer {
             search,
             monitor::recheck,
             channel.listener()::onMembers);
+    schedule =
+        new ProbeSchedule(
+            timers, keepWarm, this::members, monitor, leaders, cluster, search::listIfOlderThan);
     gracePeriod = new ConnectGracePeriod(timers, this::publish);
     ClusterAdmission admission =
         new ClusterAdmission(cluster, timers, newClusterRequirement(), leaders::clusterChanged);
@@ -155,7 +165,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Applies a change of the {@code DamageReports} to the members' verdicts. */
   void damageChanged() {
-    alarms.update();
+    updateAlarms();
     verdictChanged();
   }
 
@@ -221,11 +231,17 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Called when the state or the members of a connector have changed. */
   private void changed() {
-    alarms.update();
+    updateAlarms();
     verdictChanged();
     channel.listener().onChange();
     if (hasNoEventLoops()) {
       onOver.run();
+    }
+  }
+
+  private void updateAlarms() {
+    if (!isShutDown) {
+      alarms.update();
     }
   }
 
@@ -236,6 +252,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   private void searchChanged() {
     updateSearch();
+    schedule.update();
     overview.update();
   }
 
@@ -266,7 +283,7 @@ final class EndpointBalancer extends LoadBalancer {
                 connections(voters),
                 connections(tracker.leaderTargets(voters)),
                 tracker.isHandover());
-    leaders.update(/* isUrgent= */ targets.leader().isEmpty() && !targets.voters().isEmpty());
+    leaders.setWritesHeld(targets.awaitsLeader());
     publisher.publish(
         targets,
         connectors.values(),
@@ -274,6 +291,15 @@ final class EndpointBalancer extends LoadBalancer {
             ? Reachability.misconfiguration(
                 statuses(), context.channel().settings().tlsSettingNames())
             : null);
+    schedule.update();
+  }
+
+  private void judged() {
+    schedule.judged();
+  }
+
+  private void probeIfDue() {
+    schedule.update();
   }
 
   private void updateSearch() {
@@ -436,12 +462,13 @@ final class EndpointBalancer extends LoadBalancer {
   @Override
   public void shutdown() {
     isShutDown = true; // set first, because the rest may throw an OutOfMemoryError
+    schedule.stop();
     search.stop();
     overview.stop();
     connectors.values().forEach(EndpointConnector::close);
     monitor.stop();
     leaders.stop();
-    alarms.stop();
+
     gracePeriod.stop();
     context.admission().stop();
     onOver.run();

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.KnownCluster;
 import dev.rondo.etcd.balancer.member.ProbeCredentials;
+import dev.rondo.etcd.balancer.routing.WriteHold;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.Pin;
@@ -240,14 +241,6 @@ public final class EndpointChannel {
     return keeper.current().read(EndpointBalancer::isLeaderless, false);
   }
 
-  /**
-   * Returns whether voting members are available for calls, but calls that need the leader have to
-   * wait.
-   */
-  public boolean awaitsLeader() {
-    return keeper.current().read(balancer -> balancer.publisher().awaitsLeader(), false);
-  }
-
   /** See {@link Calls#route}. */
   public Calls.Route route() {
     return keeper.current().read(balancer -> balancer.publisher().route(), Calls.Route.UNKNOWN);
@@ -258,9 +251,9 @@ public final class EndpointChannel {
     return credentials.hasAny();
   }
 
-  /** Returns whether plain writes may be waiting because a connection has stopped answering. */
-  public boolean holdsWrites() {
-    return keeper.current().read(balancer -> balancer.publisher().holdsWrites(), false);
+  /** Returns why new writes have to wait although members are connected. */
+  public Set<WriteHold> writeHolds() {
+    return keeper.current().read(balancer -> balancer.publisher().writeHolds(), Set.of());
   }
 
   /**

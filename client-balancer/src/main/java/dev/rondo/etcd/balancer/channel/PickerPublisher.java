@@ -8,10 +8,12 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.Calls.Route;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.routing.EndpointPicker;
 import dev.rondo.etcd.balancer.routing.PickStrategy;
 import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.routing.WriteHold;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
@@ -24,16 +26,18 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives gRPC a new picker whenever the connections that calls may use have changed, or the errors
  * of the unreachable endpoints have changed. Runs in gRPC's synchronization context, except for
- * {@link #leader}, {@link #route}, {@link #awaitsLeader} and {@link #holdsWrites}.
+ * {@link #leader}, {@link #route} and {@link #writeHolds}.
  */
 final class PickerPublisher {
   private final Helper helper;
@@ -78,6 +82,9 @@ final class PickerPublisher {
       }
     }
     boolean isSame = targets.equals(published) && codes.equals(publishedFailures);
+    if (!targets.holds().isEmpty() && !targets.holds().equals(targets().holds())) {
+      ConnectionLog.get().debug("new writes wait: {}", EnumSet.copyOf(targets.holds()));
+    }
     published = targets;
     route = routeOf(targets);
     publishedFailures = codes;
@@ -155,15 +162,9 @@ final class PickerPublisher {
     return published == null ? PickTargets.NONE : published;
   }
 
-  /** See {@link EndpointChannel#awaitsLeader}. */
-  boolean awaitsLeader() {
-    PickTargets targets = inEffect;
-    return targets.leader().isEmpty() && !targets.voters().isEmpty();
-  }
-
-  /** See {@link EndpointChannel#holdsWrites}. */
-  boolean holdsWrites() {
-    return !inEffect.stalled().isEmpty();
+  /** See {@link EndpointChannel#writeHolds}. */
+  Set<WriteHold> writeHolds() {
+    return inEffect.holds();
   }
 
   /** See {@link EndpointChannel#leader}. */

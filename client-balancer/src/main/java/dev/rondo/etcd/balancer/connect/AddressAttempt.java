@@ -2,9 +2,8 @@ package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberReport;
-import dev.rondo.etcd.balancer.member.MonitoredConnection;
-import dev.rondo.etcd.balancer.member.ProbeSender;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
@@ -65,7 +64,7 @@ final class AddressAttempt {
   private final NettyView netty = new NettyView();
   private final Subchannel subchannel;
   private final EndpointConnection connection;
-  private final MonitoredConnection monitored;
+  private final ConnectedMember member;
   private final Duration limit;
   private final ConnectTimeout timeout;
   private final long startedAt;
@@ -89,13 +88,10 @@ final class AddressAttempt {
         context.search().mayHideMembers() && !pool.isConnected(),
         () -> context.synchronization().execute(() -> pool.onL7LoadBalancerDetected(connection)),
         () -> context.synchronization().execute(() -> pool.onOtherCluster(connection)));
-    this.monitored =
-        MonitoredConnection.of(
-            connection,
-            new ProbeSender(connection, context.probes(), context.timers()),
-            netty,
-            () -> pool.unresponsive(connection));
-    context.monitor().add(monitored);
+    this.member =
+        new ConnectedMember(
+            connection, context.probes(), context.timers(), context.leaders(), pool);
+    context.monitor().add(member);
     this.limit = pool.connectTimeout().current();
     this.timeout =
         new ConnectTimeout(context.timers(), netty, limit, () -> owner.hangs(this), this::timedOut);
@@ -184,7 +180,7 @@ final class AddressAttempt {
   private void probe() {
     if (!isOver()) {
       long start = context.scheduler().nanoTime();
-      monitored
+      member
           .prober()
           .identify(limit.toNanos(), (report, status) -> memberIdentified(report, status, start));
     }
@@ -236,7 +232,7 @@ final class AddressAttempt {
       pool.connectTimeout().requestEnded(/* hasExpired= */ false);
       pool.setConnectTime(context.scheduler().since(startedAt));
       connection.becomeReady(report == null ? 0 : report.memberId(), probeTime);
-      owner.connected(this, monitored, report);
+      owner.connected(this, member, report);
     }
   }
 

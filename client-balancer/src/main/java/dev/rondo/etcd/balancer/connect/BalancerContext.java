@@ -73,7 +73,7 @@ public record BalancerContext(
         ? 0
         : members
             .get()
-            .filter(member -> member.monitored().isHealthyVoter())
+            .filter(member -> member.isHealthyVoter())
             .filter(member -> !member.connection().health().isProbed())
             .count();
   }

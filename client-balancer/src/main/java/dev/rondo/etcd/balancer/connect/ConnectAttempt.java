@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
+import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberReport;
-import dev.rondo.etcd.balancer.member.MonitoredConnection;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import io.grpc.Status;
 import java.net.SocketAddress;
@@ -83,7 +83,7 @@ final class ConnectAttempt {
      * Takes ownership of the new connection. {@code report} is null if the server does not report
      * its identity.
      */
-    void connected(MonitoredConnection made, @Nullable MemberReport report);
+    void connected(ConnectedMember made, @Nullable MemberReport report);
 
     void failed(ConnectFailure why);
   }
@@ -243,7 +243,7 @@ final class ConnectAttempt {
    * Called when an attempt at one address has reached a usable member. Cancels the other attempts,
    * and hands the connection to the owner.
    */
-  void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
+  void connected(AddressAttempt attempt, ConnectedMember made, @Nullable MemberReport report) {
     tried.remove(attempt);
     cancel(NOT_NEEDED);
     if (goal == ConnectGoal.SOLE_CONNECTION) {
@@ -296,7 +296,7 @@ final class ConnectAttempt {
   /** Ends this attempt if a spare attempt connects first. */
   private final class SpareOwner implements Owner {
     @Override
-    public void connected(MonitoredConnection made, @Nullable MemberReport report) {
+    public void connected(ConnectedMember made, @Nullable MemberReport report) {
       cancel(NOT_NEEDED);
       owner.connected(made, report);
     }

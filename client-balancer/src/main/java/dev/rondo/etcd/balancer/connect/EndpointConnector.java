@@ -22,7 +22,6 @@ import dev.rondo.etcd.balancer.member.ClusterAdmission;
 import dev.rondo.etcd.balancer.member.ClusterIdMismatchException;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberReport;
-import dev.rondo.etcd.balancer.member.MonitoredConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import java.time.Duration;
@@ -259,14 +258,14 @@ public final class EndpointConnector
   }
 
   @Override
-  public void connected(MonitoredConnection made, @Nullable MemberReport report) {
+  public void connected(ConnectedMember member, @Nullable MemberReport report) {
     List<ConnectedMember> before = pool.clear(REPLACED);
     context.admission().attemptEnded(endpoint, scheduler.nanoTime());
     lastFailure = null;
     conclusiveFailure = null;
     hasUsedQuickSpares = false;
     backoff.reset();
-    ConnectedMember member = pool.add(made, report);
+    pool.add(member, report);
     enter(Resting.CONNECTED);
     if (report != null) {
       context.leaders().reportReceived(report);

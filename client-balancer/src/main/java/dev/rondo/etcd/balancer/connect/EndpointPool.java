@@ -9,7 +9,6 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.runtime.GrowingTimeout;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberReport;
-import dev.rondo.etcd.balancer.member.MonitoredConnection;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
@@ -36,7 +35,7 @@ import org.slf4j.Logger;
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #members}.
  */
-public final class EndpointPool implements SearchedEndpoint {
+public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Owner {
   private static final Logger log = ConnectionLog.get();
 
   private static final long REPEAT_WINDOW = Duration.ofSeconds(10).toNanos();
@@ -142,10 +141,7 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   /** Adds the member on a new connection. The caller must notify the balancer of the change. */
-  ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
-    ConnectedMember member =
-        new ConnectedMember(
-            made, context.timers(), context.leaders(), this::reportReceived, this::drop);
+  void add(ConnectedMember member, @Nullable MemberReport report) {
     MemberKey key = member.key();
     context.cluster().reached(key, report, !isConnected());
     if (report != null) {
@@ -157,7 +153,6 @@ public final class EndpointPool implements SearchedEndpoint {
     losses.remove(key.memberId());
     searchFailure = null;
     members = Stream.concat(members.stream(), Stream.of(member)).toList();
-    return member;
   }
 
   /** Records that a connection was made at a last known address, if the pool has accepted it. */
@@ -198,8 +193,8 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   /** Adds an additional member that the search has found, and notifies the balancer. */
-  private void join(MonitoredConnection made, MemberReport report) {
-    ConnectedMember member = add(made, report);
+  private void join(ConnectedMember member, MemberReport report) {
+    add(member, report);
     listener.onMembersChanged();
     context.leaders().reportReceived(report);
     context.onChange().run();
@@ -264,14 +259,16 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   /** Stops using a connection. Calls in flight may complete on it. */
-  void drop(EndpointConnection gone, Status why) {
+  @Override
+  public void drop(EndpointConnection gone, Status why) {
     if (disconnect(gone, ConnectFailure.of(why)) || gone.keepsWatches()) {
       gone.drain(ConnectFailure.CONNECTION_LOST.status());
     }
   }
 
   /** Disconnects from an unresponsive member, and evicts the call attempts on its connection. */
-  void unresponsive(EndpointConnection gone) {
+  @Override
+  public void unresponsive(EndpointConnection gone) {
     ConnectFailure why =
         ConnectFailure.of(
             FailureKind.OTHER,
@@ -314,7 +311,8 @@ public final class EndpointPool implements SearchedEndpoint {
     return true;
   }
 
-  private void reportReceived(ConnectedMember member, MemberReport report) {
+  @Override
+  public void reportReceived(ConnectedMember member, MemberReport report) {
     if (provisional.contains(member) && report.clusterId() != 0) {
       checked(member, report, context.admission().checkAtLastKnownAddress(report));
     } else if (members.contains(member)) {
@@ -376,8 +374,8 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   @Override
-  public List<MonitoredConnection> connections() {
-    return members.stream().map(ConnectedMember::monitored).toList();
+  public List<ConnectedMember> connections() {
+    return members;
   }
 
   @Override
@@ -426,7 +424,7 @@ public final class EndpointPool implements SearchedEndpoint {
     }
 
     @Override
-    public void connected(MonitoredConnection made, @Nullable MemberReport report) {
+    public void connected(ConnectedMember made, @Nullable MemberReport report) {
       ended();
       if (report != null && isWanted(report.memberId())) {
         log.debug("found member {} behind {}", Long.toHexString(report.memberId()), endpoint());

@@ -4,8 +4,9 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
+import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberRoster;
-import dev.rondo.etcd.balancer.member.MonitoredConnection;
+import dev.rondo.etcd.balancer.member.ProbeSchedule;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class MemberSearch {
   private int triesInFlight;
   private int turn; // round-robin position among the candidate endpoints
   private @Nullable Timer nextTry;
-  private @Nullable Timer nextList; // null until the member list has been requested
+  private @Nullable Long listedAt; // null until the member list has been requested
   private boolean isStopped;
 
   /**
@@ -89,8 +90,7 @@ public final class MemberSearch {
    * another cluster.
    */
   public void endpointsChanged() {
-    Timer.stop(nextList);
-    nextList = null;
+    listedAt = null;
     roster = null;
     backoff.restart();
   }
@@ -150,7 +150,6 @@ public final class MemberSearch {
   public void stop() {
     isStopped = true;
     Timer.stop(nextTry);
-    Timer.stop(nextList);
   }
 
   private boolean isNeeded() {
@@ -161,15 +160,26 @@ public final class MemberSearch {
             || endpoints.get().stream().anyMatch(each -> each.connections().size() > 1));
   }
 
-  /** Requests the member list now, and again periodically, because the cluster may grow. */
+  /**
+   * Requests the member list if it is older than {@code maxAge}, because the cluster may have
+   * grown. Returns the time until the next request.
+   */
+  public long listIfOlderThan(long maxAge) {
+    if (listedAt != null && timers.scheduler().nanoTime() - listedAt >= maxAge) {
+      list();
+    }
+    return listedAt == null
+        ? ProbeSchedule.NEVER
+        : listedAt + maxAge - timers.scheduler().nanoTime();
+  }
+
   private void list() {
-    Timer.stop(nextList);
-    nextList = null;
-    List<MonitoredConnection> known = connections().filter(MemberSearch::isOneMember).toList();
+    listedAt = null;
+    List<ConnectedMember> known = connections().filter(MemberSearch::isOneMember).toList();
     if (isNeeded() && !known.isEmpty()) {
-      nextList = timers.schedule(this::list, Limits.IDLE);
+      listedAt = timers.scheduler().nanoTime();
       known.stream()
-          .filter(MonitoredConnection::isHealthyVoter)
+          .filter(ConnectedMember::isHealthyVoter)
           .findFirst()
           .orElse(known.get(0))
           .prober()
@@ -195,7 +205,7 @@ public final class MemberSearch {
     Set<Long> before = reached;
     reached = memberIds().collect(Collectors.toSet());
     boolean isChanged = !reached.equals(before);
-    if (nextList == null || (isChanged && roster().equals(MemberRoster.UNKNOWN))) {
+    if (listedAt == null || (isChanged && roster().equals(MemberRoster.UNKNOWN))) {
       list();
     }
     if (!isChanged || !isAnyBalanced()) {
@@ -267,7 +277,7 @@ public final class MemberSearch {
   }
 
   private boolean mayHaveMore(SearchedEndpoint endpoint) {
-    List<MonitoredConnection> connections = endpoint.connections();
+    List<ConnectedMember> connections = endpoint.connections();
     return !connections.isEmpty()
         && connections.size() < maxConnections
         && isOneMember(connections.get(0))
@@ -292,7 +302,7 @@ public final class MemberSearch {
   }
 
   private boolean lacksHealthyVoter() {
-    return !hasMajority() && connections().noneMatch(MonitoredConnection::isHealthyVoter);
+    return !hasMajority() && connections().noneMatch(ConnectedMember::isHealthyVoter);
   }
 
   /** Returns the latest member list, or {@link MemberRoster#UNKNOWN} if there is none. */
@@ -300,7 +310,7 @@ public final class MemberSearch {
     return Objects.requireNonNullElse(roster, MemberRoster.UNKNOWN);
   }
 
-  private Stream<MonitoredConnection> connections() {
+  private Stream<ConnectedMember> connections() {
     return endpoints.get().stream().flatMap(endpoint -> endpoint.connections().stream());
   }
 
@@ -308,7 +318,7 @@ public final class MemberSearch {
     return connections().map(MemberSearch::memberId).filter(id -> id != 0);
   }
 
-  private static long memberId(MonitoredConnection member) {
+  private static long memberId(ConnectedMember member) {
     return member.connection().member().memberId();
   }
 
@@ -317,7 +327,7 @@ public final class MemberSearch {
    * server that reports no member ID, or for an L7 load balancer, so more connections would not
    * help there.
    */
-  private static boolean isOneMember(MonitoredConnection member) {
-    return memberId(member) != 0 || !member.quorum().canConfirm(); // a learner may report no ID
+  private static boolean isOneMember(ConnectedMember member) {
+    return memberId(member) != 0 || !member.isVoter(); // a learner may report no ID
   }
 }

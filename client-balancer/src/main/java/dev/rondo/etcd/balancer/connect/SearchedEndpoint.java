@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.member.MonitoredConnection;
+import dev.rondo.etcd.balancer.member.ConnectedMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,7 @@ public interface SearchedEndpoint {
   Endpoint endpoint();
 
   /** Returns the endpoint's connections that are in use, oldest first. */
-  List<MonitoredConnection> connections();
+  List<ConnectedMember> connections();
 
   /** Returns the IDs of all members that the client has ever reached through this endpoint. */
   Set<Long> everReachedMembers();

@@ -30,6 +30,7 @@ final class Assessment {
   Lag lag;
   long doubtedFor = -1;
   OptionalLong backoffUntil;
+  OptionalLong heartbeatAt = OptionalLong.empty();
 
   Assessment(long now, MemberEvidence evidence, Limits limits) {
     this.now = now;
@@ -80,11 +81,17 @@ final class Assessment {
   }
 
   MemberVerdict verdict() {
-    return ruling().verdict(quorum.isLeaderless());
+    return Judge.verdict(ruling(), quorum.isLeaderless());
   }
 
   Ruling ruling() {
     return new Ruling(
-        liveness, lag, doubtedFor, backoffUntil, Collections.unmodifiableSet(actions), limits);
+        liveness,
+        lag,
+        doubtedFor,
+        backoffUntil,
+        heartbeatAt,
+        Collections.unmodifiableSet(actions),
+        limits);
   }
 }

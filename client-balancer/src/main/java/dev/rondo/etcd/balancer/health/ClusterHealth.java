@@ -1,8 +1,5 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.health.Limits.TICK;
-
-import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -20,20 +17,16 @@ public final class ClusterHealth {
   final RecentCalls reads = new RecentCalls(Limits.AVERAGED_CALLS);
   final RecentCalls writes = new RecentCalls(Limits.AVERAGED_CALLS);
 
-  private final Scheduler scheduler;
   private LagRules.Round round;
-  private long heartbeat;
   private volatile long hashingUntil;
 
-  public ClusterHealth(
-      LivenessSettings settings, TickClock clock, Scheduler scheduler, ReadObserver reads) {
+  public ClusterHealth(LivenessSettings settings, TickClock clock, ReadObserver reads) {
     this.readObserver = reads;
     this.settings = settings;
     this.clock = clock;
-    this.scheduler = scheduler;
+
     this.hashingUntil = clock.nanoTime();
     this.round = new LagRules.Round.Closed(clock.nanoTime(), clock.nanoTime());
-    this.heartbeat = settings.heartbeat().toNanos();
   }
 
   /**
@@ -44,14 +37,15 @@ public final class ClusterHealth {
     List<MemberEvidence> each = new ArrayList<>();
     members.forEach((health, connection) -> each.add(health.takeEvidence(connection)));
     var shared = new Limits(settings, 0, 0, reads.average(), writes.average());
-    var evidence = new Judge.Evidence(clock.nanoTime(), shared, hashingTime(), heartbeat, each);
+    var evidence =
+        new Judge.Evidence(
+            clock.nanoTime(), shared, hashingTime(), settings.heartbeat().toNanos(), each);
     Judge.Result result = Judge.judge(evidence, round);
 
     round = result.round();
     Iterator<Ruling> rulings = result.rulings().iterator();
     for (MemberHealth health : members.keySet()) {
       health.accept(rulings.next());
-      heartbeat = health.wants(WantedAction.HEARTBEAT) ? nextHeartbeat() : heartbeat;
     }
     return result.pause();
   }
@@ -67,19 +61,5 @@ public final class ClusterHealth {
    */
   long hashingTime() {
     return Math.max(0, hashingUntil - clock.nanoTime());
-  }
-
-  /**
-   * Returns the next watch heartbeat interval: the configured interval plus a jitter of 5 to 10 %,
-   * in whole ticks. An interval below one second gets a jitter of one tick or none.
-   *
-   * <p>The jitter keeps clients from sending their heartbeats at the same time. It never shortens
-   * the interval. That leaves room for occasional other probes, so that a client with watches but
-   * no calls sends about one request per configured interval in total.
-   */
-  private long nextHeartbeat() {
-    long interval = settings.heartbeat().toNanos();
-    int extraTicks = (int) (interval / 20 / TICK);
-    return interval + TICK * (extraTicks + scheduler.random().nextInt(Math.max(1, extraTicks) + 1));
   }
 }

@@ -18,10 +18,8 @@ import org.jspecify.annotations.Nullable;
  * synchronization context.
  */
 public final class Confirmations {
-  /**
-   * How late a heartbeat with an interval of 1 s can be: two ticks of jitter, and one of rounding.
-   */
-  private static final long MAX_HEARTBEAT_DELAY = 3 * Limits.TICK;
+  /** How late a heartbeat can be: it may wait for its slot, and for a tick. */
+  private static final long MAX_HEARTBEAT_DELAY = Limits.ProbeLimits.HEARTBEAT_SLOT + Limits.TICK;
 
   private final TickClock clock;
   private final long createdAt;
@@ -33,6 +31,7 @@ public final class Confirmations {
   private volatile LatestProbe probe;
   private volatile long awaitedAt;
   private int awaitedTick;
+  private boolean isProbedSinceTick;
   private long probeWithoutRevisionAt; // the start of the latest probe that returned no revision
   private volatile long faultUntil;
   private volatile int confirmedTick = -1;
@@ -87,6 +86,7 @@ public final class Confirmations {
   /** Records the start of a quorum probe. At most one is in flight at a time. */
   public void probeStarted() {
     probe = new LatestProbe(clock.nanoTime(), true, probe.endedAt(), probe.wasRefused());
+    isProbedSinceTick = true;
     if (!isAwaited()) {
       awaitedAt = probe.startedAt();
       awaitedTick = clock.now();
@@ -143,6 +143,7 @@ public final class Confirmations {
     long awaitedFor =
         isAwaited() ? Math.min(clock.since(awaitedTick), clock.nanoTime() - awaitedAt) : -1;
     long sinceConfirmed = clock.since(confirmedTick);
+    isProbedSinceTick = false;
     settledAt = currentAtLastTick;
     currentAtLastTick = currentAt.get();
     return new Quorum(
@@ -201,6 +202,10 @@ public final class Confirmations {
     return !isCurrentAt(awaitedAt);
   }
 
+  boolean isProbedSinceTick() {
+    return isProbedSinceTick;
+  }
+
   boolean hasFaultyMember() {
     return faultUntil - clock.nanoTime() > 0;
   }
@@ -221,9 +226,9 @@ public final class Confirmations {
    * at a little less than one election timeout after the start of that probe.
    *
    * <p>For example, suppose that a probe sent at time T is still unanswered. The previous heartbeat
-   * confirmed the quorum at most 1.15 s before T, including jitter, and the other members wait for
-   * an election timeout (1 s) before they elect a new leader. The client therefore assumes that a
-   * new leader, if there is one, took office at T - 0.15 s or later. A new leader restarts each
+   * confirmed the quorum at most 1.15 s before T, including that delay, and the other members wait
+   * for an election timeout (1 s) before they elect a new leader. The client therefore assumes that
+   * a new leader, if there is one, took office at T - 0.15 s or later. A new leader restarts each
    * lease's TTL and adds an election timeout, so the lease lasts at least until T + 0.85 s + TTL.
    * This reasoning does not hold if the heartbeat interval is configured to be longer than the
    * election timeout.

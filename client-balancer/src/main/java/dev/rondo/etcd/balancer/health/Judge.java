@@ -53,7 +53,7 @@ final class Judge {
    *     call durations
    * @param hashingTime the duration of the latest login, minus the time since it completed. A slow
    *     login suggests that all members are busy hashing passwords
-   * @param heartbeat the current interval of the watch heartbeat, including jitter
+   * @param heartbeat the interval of the watch heartbeat
    */
   record Evidence(
       long now, Limits shared, long hashingTime, long heartbeat, List<MemberEvidence> members) {}
@@ -81,9 +81,47 @@ final class Judge {
     for (Assessment member : members) {
       allowFailovers(member, next);
       rulings.add(member.ruling());
-      pause = Math.min(pause, pause(member, evidence.heartbeat()));
+      pause = Math.min(pause, pause(member));
     }
     return new Result(rulings, next, pause);
+  }
+
+  /**
+   * Returns the most severe verdict that applies to a member. The flags can change between two
+   * ticks, and take effect immediately.
+   *
+   * @param ruling the member's ruling from the latest tick
+   * @param isLeaderless whether the member itself reports that it has no leader
+   * @param isDamaged whether the member's data may be damaged
+   * @param isDefragmenting whether this client is defragmenting the member
+   * @param isSlow whether a {@code LatencyComparison} has found the member slow on any read path
+   */
+  static MemberVerdict verdict(
+      Ruling ruling,
+      boolean isLeaderless,
+      boolean isDamaged,
+      boolean isDefragmenting,
+      boolean isSlow) {
+    boolean lacksQuorum = isLeaderless || ruling.doubtedFor() >= ruling.limits().probeWait();
+    if (ruling.liveness().isSuspect(ruling.limits())) {
+      return MemberVerdict.SILENT;
+    } else if (isDamaged) {
+      return MemberVerdict.CORRUPT;
+    } else if (ruling.lag() instanceof Lag.Behind) {
+      return lacksQuorum ? MemberVerdict.ISOLATED : MemberVerdict.BEHIND;
+    } else if (lacksQuorum) {
+      return MemberVerdict.NO_QUORUM;
+    } else if (ruling.actions().contains(WantedAction.MARK_STALE)) {
+      return MemberVerdict.STALE;
+    } else if (isDefragmenting) {
+      return MemberVerdict.DEFRAGMENTING;
+    }
+    return isSlow ? MemberVerdict.SLOW : MemberVerdict.HEALTHY;
+  }
+
+  /** Returns the verdict that follows from the member's responses to calls and probes alone. */
+  static MemberVerdict verdict(Ruling ruling, boolean isLeaderless) {
+    return verdict(ruling, isLeaderless, false, false, false);
   }
 
   /**
@@ -154,22 +192,22 @@ final class Judge {
 
   /**
    * Returns how long the ticks may be suspended as far as this member is concerned. The result is 0
-   * while a response is outstanding. Otherwise the ticks resume one tick before the next watch
-   * heartbeat, or the next probe for a waiting login, is due.
+   * while a response is outstanding. Otherwise the ticks resume one tick before the next probe for
+   * a waiting login is due.
    */
-  private static long pause(Assessment member, long heartbeat) {
+  private static long pause(Assessment member) {
     boolean isInUse = member.isAny(each -> !each.connection.requests().isEmpty());
     if (member.connection.isReady() && (isUndecided(member) || (isInUse && isUnsettled(member)))) {
       return 0;
     }
-    long pause =
-        isInUse
-            ? Math.min(Limits.STALE_AFTER, QuorumRules.untilHeartbeat(member, heartbeat) - TICK)
-            : TickClock.UNTIL_STARTED;
+    long pause = TickClock.UNTIL_STARTED;
     for (WaitingRequest request : member.connection.requests()) {
       boolean isNewLogin =
           request.purpose() == Purpose.LOGIN && request.age() <= Limits.LoginLimits.OVERDUE_TIME;
-      pause = Math.min(pause, isNewLogin ? 0 : SilenceRules.untilDue(member, request) - TICK);
+      long untilDue = isNewLogin ? 0 : SilenceRules.untilDue(member, request);
+      if (untilDue != Long.MAX_VALUE) {
+        pause = Math.min(pause, untilDue - TICK);
+      }
     }
     return pause;
   }

@@ -155,9 +155,6 @@ public record Limits(
    * How long a watch heartbeat may be unanswered before the member gets the verdict {@code STALE}
    * and its watches are marked as stale. An etcd election is usually shorter, so it does not make
    * watches stale.
-   *
-   * <p>The client suspends its {@linkplain #TICK ticks} while no response is outstanding. If a
-   * stream is open, it does so for at most this long at a time.
    */
   public static final long STALE_AFTER = millis(2_000);
 
@@ -826,6 +823,34 @@ public record Limits(
     public static final long ALARM_INTERVAL = millis(5_000);
 
     /**
+     * Replaces {@link #ALARM_INTERVAL} in a client that makes no calls. Such a client reads no new
+     * data during an alarm, because etcd then rejects all writes. The interval is longer than
+     * {@link #IDLE}, so that the probes of idle connections usually make the poll unnecessary.
+     */
+    public static final long IDLE_ALARM_INTERVAL = IDLE + ALARM_INTERVAL;
+
+    /**
+     * The interval at which the client checks whether it has regained the permission to read a
+     * member's status. It is long because etcd logs each request that it rejects.
+     */
+    public static final long DENIED_STATUS_INTERVAL = millis(30_000);
+
+    /**
+     * The distance between two wall-clock times at which clients send their watch heartbeats. Fewer
+     * slots would save etcd more work, but make the bursts larger.
+     */
+    public static final long HEARTBEAT_SLOT = millis(100);
+
+    /** The number of heartbeat slots among which the clients of a fleet spread out. */
+    public static final int HEARTBEAT_SLOTS = 10;
+
+    /** The wall clock's imprecision that does not make a heartbeat miss its slot. */
+    public static final long CLOCK_TOLERANCE = millis(5);
+
+    /** The interval at which a learner is probed, to detect its promotion to a voting member. */
+    public static final long LEARNER_INTERVAL = millis(1_000);
+
+    /**
      * The maximum size of a response to a request that the client sends on its own initiative. A
      * real member list takes about 200 bytes per member. The limit protects the heap from a list of
      * empty entries, which grows about fiftyfold when it is parsed.
@@ -846,7 +871,35 @@ public record Limits(
      */
     public static final long TOKEN_CHECK_DELAY = millis(500);
 
+    /**
+     * The number of consecutive proxy errors on status probes after which the client regards the
+     * member behind the proxy as gone. An overloaded proxy also rejects some requests, but seldom
+     * this many in a row.
+     */
+    public static final int MAX_PROXY_ERRORS = 4;
+
     private ProbeLimits() {}
+  }
+
+  /** Limits for the probes with which the client looks for the leader. */
+  public static final class LeaderLimits {
+    /** The probe interval while no call needs the leader. */
+    public static final long RELAXED_INTERVAL = millis(1_000);
+
+    /** How long the other members usually need at most to replace a leader that has crashed. */
+    public static final long ELECTION = millis(2_000);
+
+    private LeaderLimits() {}
+
+    /**
+     * Returns the probe interval while calls need the leader. It is one tick during a normal
+     * election, and later grows to a fiftieth of the time waited, up to half a second.
+     *
+     * @param jitter from 0 to 1; shortens a grown interval by up to a quarter
+     */
+    public static long urgentInterval(long waited, double jitter) {
+      return max(TICK, (long) (min(waited / 50, millis(500)) * (1 - jitter / 4)));
+    }
   }
 
   /**

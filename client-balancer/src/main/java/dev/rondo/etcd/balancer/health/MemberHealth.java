@@ -36,7 +36,7 @@ public final class MemberHealth {
   private volatile Damage damage = Damage.NONE;
   private boolean isProxy;
   private volatile String version = "";
-  private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // from the latest ruling
+  private volatile boolean wasLeaderless; // at the latest ruling
   private volatile Ruling ruling;
   private boolean isVerdictNew;
 
@@ -85,27 +85,10 @@ public final class MemberHealth {
     return path == ReadPath.LOCAL ? localLatency : quorumLatency;
   }
 
-  /**
-   * Returns the verdict that routing uses. A member with damaged data is {@code CORRUPT}, unless it
-   * does not respond at all. Otherwise this is the {@link Judge}'s verdict if the judge has found a
-   * fault, or else the first of these that applies: {@code DEFRAGMENTING} if this client is
-   * defragmenting the member, {@code SLOW} if it is slow for serializable or linearizable reads,
-   * and {@code HEALTHY}.
-   */
+  /** Returns the verdict that routing uses. */
   public MemberVerdict verdict() {
-    MemberVerdict now = judged;
-    if (damage != Damage.NONE && now.compareTo(MemberVerdict.CORRUPT) < 0) {
-      return MemberVerdict.CORRUPT;
-    }
-    if (now != MemberVerdict.HEALTHY) {
-      return now;
-    }
-    if (isDefragmenting()) {
-      return MemberVerdict.DEFRAGMENTING;
-    }
-    return localLatency.isSlow() || quorumLatency.isSlow()
-        ? MemberVerdict.SLOW
-        : MemberVerdict.HEALTHY;
+    boolean isSlow = localLatency.isSlow() || quorumLatency.isSlow();
+    return Judge.verdict(ruling, wasLeaderless, damage != Damage.NONE, isDefragmenting(), isSlow);
   }
 
   /**
@@ -167,11 +150,13 @@ public final class MemberHealth {
   }
 
   void accept(Ruling next) {
-    MemberVerdict before = judged;
+    MemberVerdict before = Judge.verdict(ruling, wasLeaderless);
     boolean heldWrites = wants(WantedAction.HOLD_WRITES);
     ruling = next;
-    judged = next.verdict(isLeaderless());
-    isVerdictNew |= judged != before || heldWrites != wants(WantedAction.HOLD_WRITES);
+    wasLeaderless = isLeaderless();
+    isVerdictNew |=
+        Judge.verdict(ruling, wasLeaderless) != before
+            || heldWrites != wants(WantedAction.HOLD_WRITES);
   }
 
   /**
@@ -187,6 +172,11 @@ public final class MemberHealth {
   /** Returns whether the latest ruling requests or permits this action. */
   public boolean wants(WantedAction action) {
     return ruling.actions().contains(action);
+  }
+
+  /** Returns when the next watch heartbeat is due, or empty if none is needed. */
+  public OptionalLong heartbeatAt() {
+    return confirmations.isProbedSinceTick() ? OptionalLong.empty() : ruling.heartbeatAt();
   }
 
   /** Returns this member's thresholds, as computed at the latest tick. */

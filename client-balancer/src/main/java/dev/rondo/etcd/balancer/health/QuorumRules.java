@@ -1,13 +1,13 @@
 package dev.rondo.etcd.balancer.health;
 
 import static dev.rondo.etcd.balancer.health.Limits.TICK;
-import static dev.rondo.etcd.balancer.health.WantedAction.HEARTBEAT;
 import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
+import java.util.OptionalLong;
 
 /**
  * Decides when a member has to prove that it is in contact with a quorum. The proof is a quorum
@@ -76,17 +76,28 @@ final class QuorumRules {
     };
   }
 
-  /** Schedules the watch heartbeat, and marks the member's streams as stale if it is overdue. */
+  /**
+   * Says when the next watch heartbeat is due, and marks the member's streams as stale if a
+   * heartbeat is overdue. Each call that shows the member to be up to date postpones the heartbeat.
+   */
   private static void scheduleHeartbeat(Assessment member, long heartbeat) {
     Quorum quorum = member.quorum;
-    if (!member.connection.has(request -> needsHeartbeat(member, request))) {
+    OptionalLong oldestStream =
+        member.connection.requests().stream()
+            .filter(request -> needsHeartbeat(member, request))
+            .mapToLong(request -> member.now - request.startedAt())
+            .max();
+    if (oldestStream.isEmpty()) {
       return;
     }
-    boolean isDue =
-        quorum.isAwaited()
-            ? member.now - quorum.probe().startedAt() >= Math.min(heartbeat, Limits.REPEAT)
-            : untilHeartbeat(member, heartbeat) <= 0;
-    member.wantIf(HEARTBEAT, isDue && !quorum.probe().isInFlight());
+    if (!quorum.probe().isInFlight()) {
+      long unconfirmedFor = Math.min(member.now - quorum.currentAt(), oldestStream.getAsLong());
+      member.heartbeatAt =
+          OptionalLong.of(
+              quorum.isAwaited()
+                  ? quorum.probe().startedAt() + Math.min(heartbeat, Limits.REPEAT)
+                  : member.now - unconfirmedFor + heartbeat);
+    }
 
     boolean isOverdue =
         quorum.awaitedFor() >= Limits.STALE_AFTER
@@ -96,21 +107,6 @@ final class QuorumRules {
         member.former.actions().contains(MARK_STALE)
             && (quorum.isAwaited() || quorum.took() >= Limits.STALE_AFTER);
     member.wantIf(MARK_STALE, isOverdue || isStillSlow);
-  }
-
-  /**
-   * Returns the time until the next watch heartbeat is due, or {@link Long#MAX_VALUE} if no stream
-   * needs one. Each call that shows the member to be up to date postpones the heartbeat.
-   */
-  static long untilHeartbeat(Assessment member, long heartbeat) {
-    long unconfirmed = member.now - member.quorum.currentAt();
-    long left = Long.MAX_VALUE;
-    for (WaitingRequest request : member.connection.requests()) {
-      if (needsHeartbeat(member, request)) {
-        left = Math.min(left, heartbeat - Math.min(unconfirmed, member.now - request.startedAt()));
-      }
-    }
-    return left;
   }
 
   /**

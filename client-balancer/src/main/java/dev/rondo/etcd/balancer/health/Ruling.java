@@ -1,8 +1,5 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
-
-import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -14,12 +11,15 @@ import java.util.Set;
  *     has lost its quorum, or -1 if there is no such suspicion
  * @param backoffUntil the time until which TCP may still be waiting to retransmit data that was
  *     lost in an outage; empty if the member has never been silent
+ * @param heartbeatAt when the member has to confirm that it is up to date, for the sake of its
+ *     streams; empty if no stream needs that, or a quorum probe is in flight
  */
 record Ruling(
     Liveness liveness,
     Lag lag,
     long doubtedFor,
     OptionalLong backoffUntil,
+    OptionalLong heartbeatAt,
     Set<WantedAction> actions,
     Limits limits) {
 
@@ -30,26 +30,8 @@ record Ruling(
         new Lag.Current(),
         -1,
         OptionalLong.empty(),
+        OptionalLong.empty(),
         Set.of(),
         new Limits(settings, 0, 0, 0, 0));
-  }
-
-  /**
-   * Returns the most severe verdict that applies. From most to least severe, the verdicts are
-   * {@code SILENT}, {@code ISOLATED}, {@code BEHIND}, {@code NO_QUORUM}, {@code STALE} and {@code
-   * HEALTHY}.
-   *
-   * @param isLeaderless whether the member itself reports that it has no leader
-   */
-  MemberVerdict verdict(boolean isLeaderless) {
-    boolean lacksQuorum = isLeaderless || doubtedFor >= limits.probeWait();
-    if (liveness.isSuspect(limits)) {
-      return MemberVerdict.SILENT;
-    } else if (lag instanceof Lag.Behind) {
-      return lacksQuorum ? MemberVerdict.ISOLATED : MemberVerdict.BEHIND;
-    } else if (lacksQuorum) {
-      return MemberVerdict.NO_QUORUM;
-    }
-    return actions.contains(MARK_STALE) ? MemberVerdict.STALE : MemberVerdict.HEALTHY;
   }
 }

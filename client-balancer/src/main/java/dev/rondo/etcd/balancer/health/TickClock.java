@@ -120,7 +120,7 @@ public final class TickClock {
 
   private void next() {
     long length = listener.tickLength();
-    // A tick that ends a suspension must not be postponed, because a heartbeat may be due then.
+    // A tick that ends a suspension must not be postponed, because a probe may be due then.
     if (timer == null || dueAt - nanoTime() > length) {
       tickAfter(length, length);
     }

@@ -12,11 +12,7 @@ public enum WantedAction {
    * probe, it does not wait for the disk.
    */
   CHECK_HEALTH,
-  /**
-   * Send a watch heartbeat: a linearizable read that shows whether the member which serves the
-   * streams is up to date.
-   */
-  HEARTBEAT,
+
   /**
    * Send a quorum probe (a linearizable read), because a request is overdue or a verdict needs to
    * be checked.

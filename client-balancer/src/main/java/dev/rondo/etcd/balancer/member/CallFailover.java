@@ -78,7 +78,7 @@ final class CallFailover {
    * @param probed the connection on which probes are sent. This is {@code connection} itself, or
    *     another connection if {@code connection} has ended
    */
-  void check(EndpointConnection connection, MonitoredConnection probed) {
+  void check(EndpointConnection connection, ConnectedMember probed) {
     if (findLostWrites(connection, probed.connection())) {
       probed.quorum().probe();
     }
@@ -192,7 +192,7 @@ final class CallFailover {
    * Sends an overdue call to the L7 load balancer again, so that the load balancer may route it to
    * another member. Also cancels requests for reads that have already been answered.
    */
-  private void repeatIfLate(AttemptStream call, MonitoredConnection probed) {
+  private void repeatIfLate(AttemptStream call, ConnectedMember probed) {
     CallAttempt attempt = call.attempt();
     Hedge hedge = attempt.hedge();
     Limits limits = probed.health().limits();
@@ -211,13 +211,13 @@ final class CallFailover {
       long due = (call.hedges() + 1) * pause;
       if (hedge.isSmall()
           ? waited > due
-          : waited > Limits.backedOff(2 * due, call.hedges()) && probed.isFaultShown()) {
+          : waited > Limits.backedOff(2 * due, call.hedges()) && probed.quorum().isFaultShown()) {
         hedge(call, hedge, hedgesBehindL7);
       }
     } else if (!attempt.isHedge()) {
       long due = Limits.backedOff(2 * pause, attempt.request().previousAttempts());
-      if (call.waited() > due && probed.isFaultShown()) {
-        probed.probes().advanceLoadBalancer();
+      if (call.waited() > due && probed.quorum().isFaultShown()) {
+        probed.sender().advanceLoadBalancer();
         call.evict(MISDIRECTED);
       }
     }

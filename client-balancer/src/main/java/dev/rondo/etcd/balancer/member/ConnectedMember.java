@@ -4,31 +4,49 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.ReachedMember;
+import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.Limits.ProbeLimits;
+import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.internal.runtime.Timer;
+import dev.rondo.etcd.balancer.member.ProbeSchedule.Concern;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmType;
 import io.grpc.Status;
-import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents the etcd member at the other end of one TCP connection. Holds the member's latest
- * {@link MemberReport} (its IDs, Raft term, leader and alarms), and probes the member again when
- * that report may be out of date.
+ * The etcd member at the other end of one TCP connection, with all evidence about it: its latest
+ * {@link MemberReport} (IDs, Raft term, leader and alarms), and its {@link MemberHealth}. The
+ * evidence is discarded with the connection.
+ *
+ * <p>{@link ProbeSchedule} decides when the member gets a probe. This class itself probes only a
+ * new connection, and a member whose error contradicts its report.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #status}.
  */
-public final class ConnectedMember
-    implements MemberProber.StatusListener, QuorumProber.QuorumListener {
+public final class ConnectedMember {
+  /** The pool of connections that the member belongs to. */
+  public interface Owner {
+    /** Checks the cluster ID in a new report, and calls {@link #accept} if that ID is right. */
+    void reportReceived(ConnectedMember member, MemberReport report);
+
+    /** Stops using a connection that is open, but only to a proxy that has lost the member. */
+    void drop(EndpointConnection gone, Status why);
+
+    /** Disconnects from a member that has not responded to a probe. */
+    void unresponsive(EndpointConnection gone);
+  }
+
   /** Matches the versions of a cluster whose members all run etcd 3.6 or newer. */
   private static final Pattern SAFE_CLUSTER = Pattern.compile("(?!3\\.[0-5]\\.)\\d.*");
 
@@ -50,64 +68,90 @@ public final class ConnectedMember
           Code.NO_SPACE, latest -> lacksAlarm(latest, AlarmType.NOSPACE),
           Code.UNAVAILABLE, latest -> true);
 
-  /** The interval at which a learner is probed, to detect its promotion to a voting member. */
-  private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
-
-  /**
-   * The number of consecutive proxy errors on status probes after which the client regards the
-   * member behind the proxy as gone. An overloaded proxy also rejects some requests, but seldom
-   * this many in a row.
-   */
-  private static final int MAX_PROXY_ERRORS = 4;
-
   private static final Status REPLACED =
       Status.UNAVAILABLE.withDescription(
           "the member behind this connection was replaced by another member");
 
-  private final MonitoredConnection monitored;
   private final EndpointConnection connection;
+  private final ProbeSender sender;
   private final MemberProber prober;
-  private final ContextTimers timers;
+  private final QuorumProber quorum;
+  private final TokenCheck tokenCheck;
+  private final EventLoopPulse pulse;
   private final LeaderMonitor leaders;
-  private final BiConsumer<ConnectedMember, MemberReport> onReport;
-  private final BiConsumer<EndpointConnection, Status> onGone;
+  private final Owner owner;
   private volatile @Nullable MemberReport report; // null if there is none, as with some proxies
   private @Nullable List<AlarmMember> alarms; // null until the member has reported its status
   private boolean isStatusDenied;
   private boolean isVersionKnown;
   private long reportedAt;
-  private @Nullable Timer promotionProbe;
+  private final Map<Concern, Long> askedAt = new EnumMap<>(Concern.class);
   private int proxyErrors; // probes that a proxy has failed since the last report
 
-  /**
-   * Creates a member that has no report yet.
-   *
-   * @param made the newly established connection to the member
-   * @param onReport is called with each new report. This class does not store the report by itself:
-   *     the callback must check the report's cluster ID, and call {@link #accept} if the member
-   *     belongs to the client's cluster.
-   * @param onGone is called when the connection is still open, but only to a proxy that no longer
-   *     reaches this member
-   */
+  /** Creates a member that has no report yet, for a connection that is about to be opened. */
   public ConnectedMember(
-      MonitoredConnection made,
+      EndpointConnection connection,
+      ProbeChannel channel,
       ContextTimers timers,
       LeaderMonitor leaders,
-      BiConsumer<ConnectedMember, MemberReport> onReport,
-      BiConsumer<EndpointConnection, Status> onGone) {
-    this.onGone = onGone;
-    this.monitored = made;
-    this.connection = made.connection();
-    this.prober = made.prober();
-    this.timers = timers;
+      Owner owner) {
+    this.connection = connection;
+    this.sender = new ProbeSender(connection, channel, timers);
+    this.prober = new MemberProber(this, sender);
+    this.quorum = new QuorumProber(this, sender);
+    this.tokenCheck = new TokenCheck(sender);
+    this.pulse = connection.newPulse();
     this.leaders = leaders;
-    this.onReport = onReport;
-    prober.setListener(this);
-    made.quorum().setListener(this);
+    this.owner = owner;
+    this.reportedAt = timers.scheduler().nanoTime();
   }
 
-  public MonitoredConnection monitored() {
-    return monitored;
+  public MemberHealth health() {
+    return connection.health();
+  }
+
+  public MemberProber prober() {
+    return prober;
+  }
+
+  QuorumProber quorum() {
+    return quorum;
+  }
+
+  TokenCheck tokenCheck() {
+    return tokenCheck;
+  }
+
+  ProbeSender sender() {
+    return sender;
+  }
+
+  /** Returns whether the member can answer a quorum probe: it is connected, and is a voter. */
+  boolean canConfirm() {
+    return connection.isReady() && isVoter();
+  }
+
+  public boolean isHealthyVoter() {
+    return canConfirm() && RoutingRules.isHealthy(health().verdict());
+  }
+
+  /** Returns whether the connection has ended, and no attempt is left on it. */
+  boolean isOver() {
+    return connection.isEnded() && !connection.needsTicks();
+  }
+
+  /** Returns the current state of the connection. Called once per tick. */
+  ConnectionState poll() {
+    return connection.state(canConfirm(), health().isProbed() ? pulse.poll() : 0);
+  }
+
+  /** Returns when each concern of the {@link ProbeSchedule} last sent this member a probe. */
+  Map<Concern, Long> askedAt() {
+    return askedAt;
+  }
+
+  void disconnect() {
+    owner.unresponsive(connection);
   }
 
   public EndpointConnection connection() {
@@ -164,7 +208,7 @@ public final class ConnectedMember
    */
   public boolean isVersionKnown() {
     MemberReport latest = report;
-    return connection.health().isL7LoadBalancer()
+    return health().isL7LoadBalancer()
         ? latest != null && SAFE_CLUSTER.matcher(latest.clusterVersion()).matches()
         : isVersionKnown;
   }
@@ -175,14 +219,12 @@ public final class ConnectedMember
     return latest != null && latest.leaderId() != 0;
   }
 
-  @Override
-  public void onStatusDenied() {
+  /** Called when etcd denies the user permission to read the status. */
+  void onStatusDenied() {
     isStatusDenied = true;
   }
 
-  /**
-   * Returns the time of the member's latest report, as a value of the scheduler's {@code nanoTime}.
-   */
+  /** Returns when the member last reported its full status, or else when the client dialed it. */
   long reportedAt() {
     return reportedAt;
   }
@@ -212,7 +254,7 @@ public final class ConnectedMember
     if (latest == null || latest.memberId() == 0) {
       return Optional.empty();
     }
-    MemberVerdict verdict = connection.health().verdict();
+    MemberVerdict verdict = health().verdict();
     return Optional.of(
         new ReachedMember(
             MemberId.of(latest.memberId()),
@@ -220,7 +262,7 @@ public final class ConnectedMember
             latest.memberId() == leader,
             connection.inFlight(),
             verdict,
-            connection.health().reason(verdict)));
+            health().reason(verdict)));
   }
 
   /**
@@ -240,37 +282,40 @@ public final class ConnectedMember
     }
     prober.roster(
         roster -> {
-          connection.health().becomeL7LoadBalancer(roster.isOfProxy());
+          health().becomeL7LoadBalancer(roster.isOfProxy());
           if (roster.lacks(first)) { // the member was replaced behind a proxy
-            onGone.accept(connection, REPLACED);
+            owner.drop(connection, REPLACED);
           }
         });
   }
 
   /**
-   * Passes a new report to the {@code onReport} callback. Behind an L7 (gRPC) load balancer, a
-   * report of having no leader is ignored: it comes from one arbitrary member, and the other
-   * members may still have a leader.
+   * Passes a new report to the owner. Behind an L7 (gRPC) load balancer, a report of having no
+   * leader is ignored: it comes from one arbitrary member, and the other members may still have a
+   * leader.
    */
-  @Override
-  public void onReport(MemberReport latest) {
+  void onReport(MemberReport latest) {
     proxyErrors = 0;
-    if (!connection.health().isL7LoadBalancer()) {
-      onReport.accept(this, latest);
+    if (!health().isL7LoadBalancer()) {
+      owner.reportReceived(this, latest);
     } else if (latest.leaderId() != 0 || !latest.hasLeaderInfo()) {
-      onReport.accept(this, latest.ofAnyMember());
+      owner.reportReceived(this, latest.ofAnyMember());
     }
   }
 
-  @Override
-  public void onQuorum(long startNanos, long term) {
+  /**
+   * Called when a probe has confirmed a quorum.
+   *
+   * @param term the Raft term from the response, or 0 if the response had none
+   */
+  void onQuorum(long startNanos, long term) {
     leaders.termSeen(term);
     leaders.quorumConfirmed(startNanos);
   }
 
   /**
    * Handles a status probe that a proxy has answered with an error of its own. After {@link
-   * #MAX_PROXY_ERRORS} such errors in a row, the member counts as gone.
+   * ProbeLimits#MAX_PROXY_ERRORS} such errors in a row, the member counts as gone.
    *
    * <p>The error is ignored in two cases, which are left to the usual timeouts for a member that
    * does not respond:
@@ -282,53 +327,41 @@ public final class ConnectedMember
    *       merely overloaded.
    * </ul>
    */
-  @Override
-  public void onProxyError(Status status, long startNanos) {
-    if (connection.health().isL7LoadBalancer() || connection.hasAttemptFrom(startNanos)) {
+  void onProxyError(Status status, long startNanos) {
+    if (health().isL7LoadBalancer() || connection.hasAttemptFrom(startNanos)) {
       return;
     }
-    if (++proxyErrors < MAX_PROXY_ERRORS) {
+    if (++proxyErrors < ProbeLimits.MAX_PROXY_ERRORS) {
       prober.status();
     } else {
-      onGone.accept(connection, status);
+      owner.drop(connection, status);
     }
   }
 
-  /**
-   * Stores a report as the member's latest, and updates the connection's health state from it. If
-   * the member is a learner, schedules another probe, because the learner may be promoted.
-   */
+  /** Stores a report as the member's latest, and updates the connection's health state from it. */
   public void accept(MemberReport latest) {
     report = latest;
-    reportedAt = timers.scheduler().nanoTime();
     isVersionKnown |= isStatusDenied || !latest.version().isEmpty();
-    monitored.quorum().setLearner(latest.isLearner());
+
     if (!latest.version().isEmpty()) {
-      connection.health().setVersion(latest.version(), latest.mayRenewWhenDeposed());
+      health().setVersion(latest.version(), latest.mayRenewWhenDeposed());
     }
     if (latest.hasLeaderInfo()) {
-      connection.health().setLeaderless(latest.leaderId() == 0);
+      health().setLeaderless(latest.leaderId() == 0);
       alarms = latest.alarms();
+      reportedAt = health().clock().nanoTime();
       isStatusDenied = false;
     }
-    if (latest.isLearner() && promotionProbe == null) {
-      promotionProbe = timers.schedule(this::probeLearner, LEARNER_PROBE_INTERVAL);
-    }
-  }
-
-  private void probeLearner() {
-    promotionProbe = null;
-    prober.status(); // the response leads to accept(), which schedules the next probe
   }
 
   /** Sends the first probes on a new connection, after the member has been identified. */
   public void sendFirstProbes() {
-    monitored.tokenCheck().introduce(hasLeaderInfo() && isVoter());
+    tokenCheck.introduce(hasLeaderInfo() && isVoter());
     probeWithToken();
     // Measure the latency again, because class loading distorts a JVM's first probe. After a
     // partial report, the status probe with the token does that.
     if (report == null || hasLeaderInfo()) {
-      monitored.probes().expectResponse();
+      sender.expectResponse();
       prober.status();
     }
   }
@@ -354,12 +387,11 @@ public final class ConnectedMember
    * <p>Behind an L7 (gRPC) load balancer, no probe is sent, because it would reach an arbitrary
    * member.
    */
-  @Override
   public void onRefusal(Code code) {
     if (code == Code.NO_LEADER) {
-      connection.health().setLeaderless(true);
+      health().setLeaderless(true);
     }
-    if (!connection.health().isL7LoadBalancer()
+    if (!health().isL7LoadBalancer()
         && CONTRADICTIONS.getOrDefault(code, any -> false).test(report)) {
       prober.status();
     }

@@ -3,58 +3,49 @@ package dev.rondo.etcd.balancer.member;
 import dev.rondo.etcd.balancer.health.ClusterHealth;
 import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.ReadPath;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.health.WantedAction;
-import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
-import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Drives fault detection and failover for all connections of one gRPC channel.
  *
- * <p>While any response is outstanding, the monitor runs every 50 ms, which is called a
- * <em>tick</em>. At each tick, it lets {@link ClusterHealth} judge all members, and then acts on
- * the results: it sends probes, fails over calls and streams, and disconnects unresponsive members.
- * The monitor also probes idle connections periodically.
+ * <p>While any response is outstanding, the monitor runs at every {@linkplain Limits#TICK tick}. It
+ * lets {@link ClusterHealth} judge all members, and then acts on the results: it runs the {@link
+ * ProbeSchedule}, fails over calls and streams, and disconnects unresponsive members.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 public final class HealthMonitor {
-  private final ContextTimers timers;
-  private final Duration keepWarmInterval;
+  private final LivenessSettings settings;
   private final MonitoredBalancer balancer;
-  private final List<MonitoredConnection> members = new ArrayList<>();
+  private final List<ConnectedMember> members = new ArrayList<>();
   private final TickClock clock;
   private final ClusterHealth cluster;
   private final CallFailover calls;
   private final StreamFailover streams;
   private final LatencyMonitor latency;
-  private @Nullable Timer warmTimer;
 
   /** Creates a monitor without connections. */
   public HealthMonitor(
-      ContextTimers timers,
-      LivenessSettings settings,
-      Duration keepWarmInterval,
-      MonitoredBalancer balancer) {
-    this.timers = timers;
-    this.keepWarmInterval = keepWarmInterval;
+      ContextTimers timers, LivenessSettings settings, MonitoredBalancer balancer) {
+
+    this.settings = settings;
     this.balancer = balancer;
     this.clock = new TickClock(timers, this::tick);
     this.calls = new CallFailover(timers.scheduler(), balancer);
     this.streams = new StreamFailover(timers.scheduler(), balancer);
-    this.latency = new LatencyMonitor(timers, calls, this::measure, balancer.events());
-    this.cluster = new ClusterHealth(settings, clock, timers.scheduler(), latency);
+    this.latency = new LatencyMonitor(timers, calls, this::measure, balancer);
+    this.cluster = new ClusterHealth(settings, clock, latency);
   }
 
   /** Creates the object that holds the evidence and the verdict for a new connection. */
@@ -66,12 +57,9 @@ public final class HealthMonitor {
    * Starts monitoring a connection. The connection is dropped from the monitor once it has ended
    * and no attempt is left on it.
    */
-  public void add(MonitoredConnection member) {
-    members.removeIf(MonitoredConnection::isOver); // an idle client has no ticks that do this
+  public void add(ConnectedMember member) {
+    members.removeIf(ConnectedMember::isOver); // an idle client has no ticks that do this
     members.add(member);
-    if (warmTimer == null) {
-      keepWarm();
-    }
   }
 
   /**
@@ -87,6 +75,19 @@ public final class HealthMonitor {
   public void leaderChanged(boolean hasLeader) {
     members.forEach(member -> member.connection().leaderChanged(hasLeader));
     calls.leaderChanged();
+  }
+
+  /** Returns all monitored members, including those whose connection is opening or has ended. */
+  List<ConnectedMember> members() {
+    return members;
+  }
+
+  LivenessSettings settings() {
+    return settings;
+  }
+
+  LatencyMonitor latency() {
+    return latency;
   }
 
   /** Schedules a tick, so that the members are judged even if no response is outstanding. */
@@ -107,10 +108,11 @@ public final class HealthMonitor {
     members.forEach(member -> states.put(member.health(), member.poll()));
     long pause = cluster.judge(states);
 
-    List<MonitoredConnection> judged = List.copyOf(members); // callbacks may add a connection
+    List<ConnectedMember> judged = List.copyOf(members); // callbacks may add a connection
+    balancer.onJudged().run();
     boolean isChanged = false;
-    for (MonitoredConnection member : judged) {
-      member.sendWantedProbes();
+    for (ConnectedMember member : judged) {
+
       isChanged |= member.health().takeVerdictChange();
     }
     if (isChanged) {
@@ -118,17 +120,17 @@ public final class HealthMonitor {
     }
     judged.forEach(this::failOverCalls);
     streams.check(judged);
-    for (MonitoredConnection member : judged) {
+    for (ConnectedMember member : judged) {
       if (member.health().wants(WantedAction.DISCONNECT) && !member.connection().isUnresponsive()) {
-        member.onUnresponsive().run();
+        member.disconnect();
       }
       pause = member.connection().needsTicks() ? 0 : pause;
     }
-    members.removeIf(MonitoredConnection::isOver);
+    members.removeIf(ConnectedMember::isOver);
     return pause;
   }
 
-  private void failOverCalls(MonitoredConnection member) {
+  private void failOverCalls(ConnectedMember member) {
     member.connection().evictAttempts();
     calls.check(member.connection(), member.connection().isEnded() ? standIn(member) : member);
   }
@@ -139,39 +141,27 @@ public final class HealthMonitor {
    * member that is shutting down accepts no new requests, and nginx retires a connection after
    * 1,000 requests.
    */
-  private MonitoredConnection standIn(MonitoredConnection ended) {
+  private ConnectedMember standIn(ConnectedMember ended) {
     return members.stream().filter(other -> other.connection().isFree()).findFirst().orElse(ended);
   }
 
   private void measure(EndpointConnection connection, ReadPath path) {
     members.stream()
         .filter(member -> member.connection() == connection)
-        .forEach(member -> member.measure(path));
-  }
-
-  /**
-   * Probes idle connections periodically. This keeps NATs and firewalls from dropping them, and
-   * detects a dropped connection before a call uses it.
-   */
-  private void keepWarm() {
-    for (MonitoredConnection member : members) {
-      EndpointConnection connection = member.connection();
-      Duration heartbeat = member.health().limits().settings().heartbeat();
-      boolean isUsed =
-          connection.has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)
-              || (connection.hasWatches() && heartbeat.compareTo(keepWarmInterval) < 0);
-      if (connection.isReady() && !isUsed) {
-        member.health().liveness().expectProbeResponse();
-        member.prober().status();
-      }
-    }
-    warmTimer = timers.schedule(this::keepWarm, keepWarmInterval);
+        .forEach(
+            member -> {
+              member.sender().expectResponse();
+              switch (path) {
+                case LOCAL -> member.prober().roundTrip();
+                case QUORUM -> member.quorum().probe();
+              }
+            });
   }
 
   /** Stops permanently, because the channel is closed. */
   public void stop() {
     clock.stop();
-    Timer.stop(warmTimer);
+
     members.forEach(member -> member.connection().close());
     latency.stop();
   }

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
  * Hedges overdue reads by also sending them to a second member. It also runs a {@link
@@ -29,7 +28,7 @@ import java.util.function.Consumer;
  */
 final class LatencyMonitor implements ReadObserver, TickClock.Listener {
   private final CallFailover failover;
-  private final Consumer<ConnectionEvent> events;
+  private final MonitoredBalancer balancer;
   private final SlowMemberDetector local;
   private final SlowMemberDetector quorum;
   private final TickClock clock;
@@ -40,15 +39,19 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
       ContextTimers timers,
       CallFailover failover,
       BiConsumer<EndpointConnection, ReadPath> probe,
-      Consumer<ConnectionEvent> events) {
+      MonitoredBalancer balancer) {
     this.failover = failover;
-    this.events = events;
+    this.balancer = balancer;
     this.local =
         new SlowMemberDetector(
-            ReadPath.LOCAL, timers, this::completedReads, probe, this::announceChanges);
+            ReadPath.LOCAL, timers.scheduler(), this::completedReads, probe, this::announceChanges);
     this.quorum =
         new SlowMemberDetector(
-            ReadPath.QUORUM, timers, this::completedReads, probe, this::announceChanges);
+            ReadPath.QUORUM,
+            timers.scheduler(),
+            this::completedReads,
+            probe,
+            this::announceChanges);
     this.clock = new TickClock(timers, this);
   }
 
@@ -71,6 +74,11 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
     quorum.update(voters);
     announced.retainAll(all);
     announceChanges();
+  }
+
+  /** See {@link SlowMemberDetector#stepIfDue}. */
+  long compareIfDue() {
+    return Math.min(local.stepIfDue(), quorum.stepIfDue());
   }
 
   /** Stops permanently, because the channel is closed. */
@@ -114,7 +122,9 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
   public long onTick() {
     for (ReadPath path : ReadPath.values()) {
       boolean isAnyLate = hedgeLateReads(path);
-      detector(path).check(isAnyLate);
+      if (detector(path).check(isAnyLate)) {
+        balancer.onComparisonStarted().run();
+      }
     }
     return onLateTick();
   }
@@ -162,9 +172,9 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
     for (EndpointConnection connection : local.connections()) {
       Duration slowBy = connection.health().slowBy().orElse(null);
       if (slowBy != null && announced.add(connection)) {
-        events.accept(new ConnectionEvent.Slow(connection.endpoint(), slowBy));
+        balancer.events().accept(new ConnectionEvent.Slow(connection.endpoint(), slowBy));
       } else if (slowBy == null && announced.remove(connection)) {
-        events.accept(new ConnectionEvent.NoLongerSlow(connection.endpoint()));
+        balancer.events().accept(new ConnectionEvent.NoLongerSlow(connection.endpoint()));
       }
     }
   }

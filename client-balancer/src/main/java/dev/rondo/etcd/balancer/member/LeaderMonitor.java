@@ -4,10 +4,10 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.Limits;
-import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.health.Limits.LeaderLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
-import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,35 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which member is the Raft leader. Passes the members' reports to the {@link
- * LeaderTracker}, which holds the result, and sends the probes that are needed to get new reports.
- *
- * <p>While the leader is unknown, this class probes all connected members: normally once a second,
- * but every 50 to 500 ms while calls are waiting for a leader.
- *
- * <p>If writes have to wait because the client has lost its connection to the leader, this class
- * also sends quorum probes (linearizable reads) to the other members. A successful quorum probe
- * shows that the leader is alive, so that writes can go through those members.
- *
- * <p>A whole fleet of clients loses the leader at the same moment. So unless a call needs the
- * leader, the first probes wait until an election is likely to be over.
+ * LeaderTracker}, which holds the result, and asks the members for new reports when an event
+ * suggests an election. While the leader stays unknown, {@link ProbeSchedule} asks again.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #leaderId}.
  */
 public final class LeaderMonitor {
-  private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
-  private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
-
-  /** How long the other members typically need to replace a leader that has crashed. */
-  private static final Duration ELECTION = Duration.ofMillis(1500);
-
-  /**
-   * Slows down the probes during a long wait for a leader. The probe interval is the time waited so
-   * far divided by this number, but at least {@link #URGENT_INTERVAL} and at most {@link
-   * #MAX_URGENT_INTERVAL}. The interval therefore starts to grow only after 2.5 s, which is longer
-   * than a normal election.
-   */
-  private static final int WAIT_DIVISOR = 50;
 
   private final ContextTimers timers;
   private final LeaderTracker tracker;
@@ -55,15 +32,12 @@ public final class LeaderMonitor {
   private final Runnable onChange;
   private long lastTermWithLeader; // 0 if no Raft term is known to have had a leader
   private long lostAt; // when the client last lost its connection to the leader
-  private boolean isUrgent; // whether a write would have to wait for a leader now
-  private long urgentSince;
-  private boolean isProbingFast; // whether the next probes are scheduled at the short interval
-  private boolean isStopped;
-  private @Nullable Timer next;
+  private boolean areWritesHeld; // whether a write would have to wait for a leader now
+  private long writesHeldSince;
   private @Nullable Timer handoverEnd;
 
   /**
-   * Creates a monitor that does not probe yet.
+   * Creates a monitor.
    *
    * @param members returns the connected members
    * @param hasHeldCall returns whether a call is waiting because no suitable member is available
@@ -186,7 +160,7 @@ public final class LeaderMonitor {
     if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
     }
-    if (!isTooEarlyToAsk()) {
+    if (untilElection() <= 0) {
       probeAll(); // if the member is down, the other members will be the first to know
     }
   }
@@ -253,65 +227,29 @@ public final class LeaderMonitor {
   }
 
   private void probe(ConnectedMember member) {
-    member.monitored().prober().leader();
+    member.prober().leader();
   }
 
-  /**
-   * Schedules the next round of probes if the leader still has to be found, and otherwise stops
-   * probing.
-   *
-   * @param isUrgent true if a new write would have to wait for the client to find the leader,
-   *     although voting members are connected. The client then probes once a second, or at the
-   *     short interval while a call actually {@linkplain #isLeaderNeeded depends on the leader}.
-   */
-  public void update(boolean isUrgent) {
-    if (isStopped || (next != null && isUrgent == this.isUrgent)) {
-      return;
+  /** Records whether a new write would have to wait for a leader although voters are connected. */
+  public void setWritesHeld(boolean areHeld) {
+    if (areHeld && !areWritesHeld) {
+      writesHeldSince = timers.scheduler().nanoTime();
     }
-    cancelNext();
-    if (isUrgent && !this.isUrgent) {
-      urgentSince = timers.scheduler().nanoTime();
-    }
-    this.isUrgent = isUrgent;
-    if (isUrgent || tracker.isUnknown()) {
-      // All clients lose the leader at the same moment. To spare the members, only a client whose
-      // calls need the leader probes at the short interval.
-      isProbingFast = isUrgent && isLeaderNeeded();
-      next = timers.schedule(this::search, isProbingFast ? urgentInterval() : RELAXED_INTERVAL);
-    }
+    areWritesHeld = areHeld;
   }
 
-  /**
-   * Handles a call that has to wait because no suitable member is available. If the client is
-   * looking for the leader at the long interval, it probes immediately and changes to the short
-   * interval.
-   */
-  public void callHeld() {
-    if (isUrgent && !isProbingFast && !isStopped) {
-      cancelNext();
-      search();
-    }
+  /** Returns since when new writes have had to wait for a leader, or empty if they need not. */
+  OptionalLong writesHeldSince() {
+    return areWritesHeld ? OptionalLong.of(writesHeldSince) : OptionalLong.empty();
   }
 
-  private Duration urgentInterval() {
-    Scheduler scheduler = timers.scheduler();
-    long nanos =
-        Math.min(
-            scheduler.since(urgentSince).toNanos() / WAIT_DIVISOR, MAX_URGENT_INTERVAL.toNanos());
-    long jittered = nanos - scheduler.random().nextLong(nanos / 4 + 1);
-    return Duration.ofNanos(Math.max(URGENT_INTERVAL.toNanos(), jittered));
+  LeaderTracker tracker() {
+    return tracker;
   }
 
-  /** Stops probing permanently. Called when the gRPC channel is closed. */
+  /** Stops permanently. Called when the gRPC channel is closed. */
   public void stop() {
-    isStopped = true;
-    cancelNext();
     Timer.stop(handoverEnd);
-  }
-
-  private void cancelNext() {
-    Timer.stop(next);
-    next = null;
   }
 
   /**
@@ -319,45 +257,18 @@ public final class LeaderMonitor {
    * includes writes in flight: an election may have dropped such a write, and the client can detect
    * that only once it knows the new leader.
    */
-  private boolean isLeaderNeeded() {
+  boolean isLeaderNeeded() {
     return health.hasWrites() || hasHeldCall.getAsBoolean();
   }
 
-  private void search() {
-    next = null;
-    if (isUrgent) {
-      members.get().forEach(this::monitorIfLeader);
-    }
-    if (!isTooEarlyToAsk()) {
-      probeAll();
-      if (isUrgent && tracker.isMissing()) {
-        members.get().forEach(member -> member.monitored().quorum().probe());
-      }
-    }
-    update(isUrgent);
-  }
-
   /**
-   * Returns whether the leader may have just crashed, and no call needs its successor. The other
-   * members have no news until they have held an election.
+   * Returns how much longer the members should not be asked, or 0. If the leader may have just
+   * crashed, the other members have no news until they have held an election. A whole fleet of
+   * clients loses the leader at the same moment, so only those ask whose calls need its successor.
    */
-  private boolean isTooEarlyToAsk() {
-    return tracker.isMissing()
-        && !tracker.isHandover()
-        && timers.scheduler().since(lostAt).compareTo(ELECTION) < 0
-        && !isLeaderNeeded();
-  }
-
-  /**
-   * Starts the liveness check for this member if it is the reported leader. Normally a call in
-   * flight starts that check. But calls that need the leader are held back until the leader itself
-   * confirms its role, so the leader might have no call in flight. Without this method, the client
-   * would then not notice that the leader has stopped responding.
-   */
-  private void monitorIfLeader(ConnectedMember member) {
-    MemberReport report = member.report();
-    if (report != null && tracker.isLeader(report)) {
-      member.monitored().probes().expectResponse();
-    }
+  long untilElection() {
+    return tracker.isMissing() && !tracker.isHandover() && !isLeaderNeeded()
+        ? Math.max(0, lostAt + LeaderLimits.ELECTION - timers.scheduler().nanoTime())
+        : 0;
   }
 }

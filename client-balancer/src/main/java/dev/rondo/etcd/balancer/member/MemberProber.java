@@ -24,30 +24,16 @@ import org.jspecify.annotations.Nullable;
  * in gRPC's synchronization context.
  */
 public final class MemberProber {
-  /** Receives the results of status probes. */
-  public interface StatusListener {
-    /** Called with each status. The report is partial if the member reveals only its identity. */
-    default void onReport(MemberReport report) {}
-
-    /** Called when etcd denies the user permission to read the status. A partial report follows. */
-    default void onStatusDenied() {}
-
-    /**
-     * Called when a proxy has answered a status probe with an error, in place of the member.
-     *
-     * @param startNanos when the probe started
-     */
-    default void onProxyError(Status status, long startNanos) {}
-  }
 
   private static final int SERVING = 1; // the status SERVING in a gRPC health check response
 
+  private final ConnectedMember member;
   private final ProbeSender sender;
   private final EndpointConnection connection;
   private final MemberHealth health;
 
-  private StatusListener listener = new StatusListener() {};
   private @Nullable MemberReport identity; // the latest partial report, which needed a token
+  private long statusRequestedAt;
   private boolean isStatusInFlight;
   private boolean isStatusWithTokenInFlight;
   private @Nullable Token tokenInFlight; // the token of that probe
@@ -55,15 +41,17 @@ public final class MemberProber {
   private boolean statusNeedsToken;
   private @Nullable Token lastStatusToken; // from the last status probe; null if that failed
 
-  /** Creates a prober without a listener. */
-  public MemberProber(ProbeSender sender) {
+  MemberProber(ConnectedMember member, ProbeSender sender) {
+    this.member = member;
     this.sender = sender;
     this.connection = sender.connection;
     this.health = connection.health();
+    this.statusRequestedAt = health.clock().nanoTime();
   }
 
-  public void setListener(StatusListener given) {
-    listener = given;
+  /** Returns when the client last requested the member's status, for whatever reason. */
+  long statusRequestedAt() {
+    return statusRequestedAt;
   }
 
   /**
@@ -121,7 +109,7 @@ public final class MemberProber {
           if (report != null) {
             complete(report);
           } else if (FailureReason.isProxyError(status)) {
-            listener.onProxyError(status, start);
+            member.onProxyError(status, start);
           }
         });
   }
@@ -151,7 +139,7 @@ public final class MemberProber {
   }
 
   /**
-   * Passes a report to the listener. If the report is partial, first requests the full status with
+   * Passes a report to the member. If the report is partial, first requests the full status with
    * the user's token, and falls back to the partial report if that request fails.
    *
    * <p>A timeout of that request proves nothing about the member, because a lagging member responds
@@ -159,14 +147,14 @@ public final class MemberProber {
    */
   public void complete(MemberReport report) {
     if (report.hasLeaderInfo()) {
-      listener.onReport(report);
+      member.onReport(report);
     } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {
       identity = report;
       isStatusWithTokenInFlight = true;
       requestStatusWithToken(
           whole -> {
             isStatusWithTokenInFlight = false;
-            listener.onReport(whole == null ? report : whole);
+            member.onReport(whole == null ? report : whole);
           });
     }
   }
@@ -196,6 +184,7 @@ public final class MemberProber {
   }
 
   private void requestStatus(@Nullable Token token, long timeout, Consumer<ProbeResponse<?>> then) {
+    statusRequestedAt = health.clock().nanoTime();
     sender.send(
         ProbeRequest.STATUS,
         token,
@@ -203,7 +192,7 @@ public final class MemberProber {
         response -> {
           lastStatusToken = response.message() == null ? null : token;
           if (token != null && response.code() == Code.PERMISSION_DENIED) {
-            listener.onStatusDenied();
+            member.onStatusDenied();
           }
           then.accept(response);
         });

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.member;
 
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.credentials.Token;
 import dev.rondo.etcd.balancer.health.Budget;
 import dev.rondo.etcd.balancer.health.Limits;
@@ -23,53 +22,25 @@ import org.jspecify.annotations.Nullable;
  * <p>At most one probe is in flight. Runs in gRPC's synchronization context.
  */
 public final class QuorumProber {
-  /** Receives the result of each quorum probe. */
-  public interface QuorumListener {
-    /**
-     * Called when a probe has confirmed a quorum.
-     *
-     * @param startNanos when the probe started
-     * @param term the Raft term from the response, or 0 if the response had none
-     */
-    default void onQuorum(long startNanos, long term) {}
 
-    default void onRefusal(Code code) {}
-  }
-
+  private final ConnectedMember member;
   private final ProbeSender sender;
   private final MemberHealth health;
   private final Budget faultProbes;
 
-  private QuorumListener listener = new QuorumListener() {};
   private long timeout = ProbeLimits.MIN_TIMEOUT;
-  private boolean isLearner;
+
   private boolean isInFlight;
 
-  /** Creates a prober without a listener. */
-  public QuorumProber(ProbeSender sender) {
+  QuorumProber(ConnectedMember member, ProbeSender sender) {
+    this.member = member;
     this.sender = sender;
     this.health = sender.connection.health();
     this.faultProbes = new Budget(L7Limits.PROBES, health.clock()::nanoTime);
   }
 
-  public void setListener(QuorumListener given) {
-    listener = given;
-  }
-
-  /** Sets whether the member is a learner, which cannot confirm a quorum. */
-  public void setLearner(boolean given) {
-    isLearner = given;
-  }
-
-  /**
-   * Returns whether the member can answer a quorum probe: it is connected, and is not a learner.
-   */
-  public boolean canConfirm() {
-    return sender.connection.isReady() && !isLearner;
-  }
-
   public void probe() {
-    if (canConfirm() && !isInFlight) {
+    if (member.canConfirm() && !isInFlight) {
       send(ProbeRequest.READ, sender.credentials.mayUseCertificateAsUser() ? sender.token() : null);
     }
   }
@@ -85,13 +56,24 @@ public final class QuorumProber {
   }
 
   /**
+   * Returns whether probes have recently shown that a member behind this L7 load balancer is
+   * faulty. If they have not, sends another probe to look for a faulty member.
+   */
+  boolean isFaultShown() {
+    if (!health.hasFaultyMember()) {
+      lookForFault();
+    }
+    return health.hasFaultyMember();
+  }
+
+  /**
    * Sends a watch heartbeat. Unlike {@link #probe}, it uses the user's token and a key that the
    * user may read, if those are available. Heartbeats are sent continuously, so they should not
    * show up as failed requests in etcd's metrics. They continue after a disconnect, for as long as
    * stranded watches keep the connection open.
    */
   public void heartbeat() {
-    if (!sender.connection.isOpen() || isLearner || isInFlight) {
+    if (!sender.connection.isOpen() || !member.isVoter() || isInFlight) {
       return;
     }
     ReadableKey key = sender.connection.readableKey();
@@ -123,7 +105,7 @@ public final class QuorumProber {
     timeout = Limits.clamp(2 * response.took(), ProbeLimits.MIN_TIMEOUT, ProbeLimits.MAX_TIMEOUT);
     health.confirmations().probeEnded(response.result());
     if (response.result() != ProbeResult.ANSWERED) {
-      listener.onRefusal(response.code());
+      member.onRefusal(response.code());
       return;
     }
     if (!health.isL7LoadBalancer()) { // behind an L7 load balancer, RepeatedProbe records the time
@@ -132,6 +114,6 @@ public final class QuorumProber {
     if (response.isAuthRefusal()) {
       health.confirmations().probeShowedNoRevision();
     }
-    listener.onQuorum(start, response.header().getRaftTerm());
+    member.onQuorum(start, response.header().getRaftTerm());
   }
 }

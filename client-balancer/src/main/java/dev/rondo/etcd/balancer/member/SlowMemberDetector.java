@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.member;
 
 import dev.rondo.etcd.balancer.health.Budget;
-import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.LatencyComparison;
 import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.health.Limits.FailoverLimits;
@@ -10,7 +9,6 @@ import dev.rondo.etcd.balancer.health.MemberLatency;
 import dev.rondo.etcd.balancer.health.ReadPath;
 import dev.rondo.etcd.balancer.health.TimedProbe;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
-import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +38,7 @@ final class SlowMemberDetector {
   }
 
   private final ReadPath path;
-  private final ContextTimers timers;
+
   private final Scheduler scheduler;
   private final AtomicLong reads = new AtomicLong();
   private final Budget budget = new Budget(FailoverLimits.HEDGES, reads::get);
@@ -51,7 +49,9 @@ final class SlowMemberDetector {
   private List<MemberLatency> members = List.of(); // one for each connection
   private List<MemberLatency> slow = List.of(); // a subset of members
   private @Nullable LatencyComparison comparison; // null unless a comparison is running
-  private @Nullable Timer next; // ends the current round, or starts the next comparison
+  private @Nullable Runnable next; // ends the current round, or starts the next comparison
+  private long nextAt;
+  private boolean mayBeLate; // whether the next step can wait until the client wakes up anyway
   private boolean isCausedByReads; // whether reads have triggered the current comparison
   private boolean hasNewMember; // whether a member was added since the last comparison
   private History history = History.NONE_LOST;
@@ -69,13 +69,12 @@ final class SlowMemberDetector {
    */
   SlowMemberDetector(
       ReadPath path,
-      ContextTimers timers,
+      Scheduler scheduler,
       LongSupplier readsOnAllPaths,
       BiConsumer<EndpointConnection, ReadPath> probe,
       Runnable onVerdicts) {
     this.path = path;
-    this.timers = timers;
-    this.scheduler = timers.scheduler();
+    this.scheduler = scheduler;
     this.readsOnAllPaths = readsOnAllPaths;
     this.probe = probe;
     this.onVerdicts = onVerdicts;
@@ -136,7 +135,7 @@ final class SlowMemberDetector {
           .ifPresent(MemberLatency::markQuick);
     }
     slow = members.stream().filter(MemberLatency::isSlow).toList();
-    Timer.stop(next);
+    next = null;
     if (comparison != null || !slow.isEmpty()) {
       comparison = null;
       pause = SlowLimits.ROUND;
@@ -153,6 +152,7 @@ final class SlowMemberDetector {
 
   private void measureDistancesLater() {
     schedule(this::measureDistancesIfUseful, pause);
+    mayBeLate = pause == Limits.IDLE;
     pause = Math.min(2 * pause, Limits.IDLE);
   }
 
@@ -200,10 +200,12 @@ final class SlowMemberDetector {
   /**
    * Starts a comparison if reads suggest that a member is slow, or if enough reads have avoided a
    * slow member to justify checking whether it has recovered.
+   *
+   * @return whether the next step has been rescheduled
    */
-  void check(boolean isReadLate) {
+  boolean check(boolean isReadLate) {
     if (comparison != null) {
-      return;
+      return false;
     }
     long rested = scheduler.nanoTime() - comparedAt;
     boolean isInDoubt =
@@ -220,7 +222,10 @@ final class SlowMemberDetector {
       isCausedByReads = true;
     } else if (lacksDistances() && isReadingOften() && seemsAnyMemberDistant()) {
       compare();
+    } else {
+      return false;
     }
+    return true;
   }
 
   /**
@@ -245,7 +250,7 @@ final class SlowMemberDetector {
 
   private void compare() {
     hasNewMember = false;
-    Timer.stop(next);
+    next = null;
     if (members.size() < 2) {
       return;
     }
@@ -360,7 +365,18 @@ final class SlowMemberDetector {
 
   /** Schedules the next step after a random delay between 0.5 and 1.5 times {@code mean}. */
   private void schedule(Runnable step, long mean) {
-    Timer.stop(next);
-    next = timers.schedule(step, (long) (mean * (0.5 + scheduler.random().nextDouble())));
+    next = step;
+    nextAt = scheduler.nanoTime() + (long) (mean * (0.5 + scheduler.random().nextDouble()));
+    mayBeLate = false;
+  }
+
+  /** Runs the next step if it is due, and returns how long the {@link ProbeSchedule} may sleep. */
+  long stepIfDue() {
+    Runnable step = next;
+    if (step != null && scheduler.nanoTime() - nextAt >= 0) {
+      next = null;
+      step.run();
+    }
+    return next == null || mayBeLate ? ProbeSchedule.NEVER : nextAt - scheduler.nanoTime();
   }
 }

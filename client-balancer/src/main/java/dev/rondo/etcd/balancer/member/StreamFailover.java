@@ -103,10 +103,10 @@ final class StreamFailover {
     this.failoversBehindL7 = new Budget(L7Limits.STREAM_FAILOVERS, scheduler::nanoTime);
   }
 
-  void check(List<MonitoredConnection> members) {
+  void check(List<ConnectedMember> members) {
     Map<AttemptStream, Episode> earlier = episodes;
     episodes = new LinkedHashMap<>();
-    for (MonitoredConnection member : members) {
+    for (ConnectedMember member : members) {
       for (AttemptStream attempt : member.connection().attempts()) {
         MonitoredStream stream = attempt.attempt().monitoredStream();
         if (stream != null && member.connection().isReady()) {
@@ -122,7 +122,7 @@ final class StreamFailover {
   }
 
   private void check(
-      MonitoredConnection member,
+      ConnectedMember member,
       AttemptStream attempt,
       MonitoredStream stream,
       @Nullable Episode earlier) {
@@ -173,7 +173,7 @@ final class StreamFailover {
   }
 
   private static void updateStaleness(
-      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
+      ConnectedMember member, AttemptStream attempt, MonitoredStream stream) {
     if (stream.readableKey() != null) { // the stream carries a watch
       updateFreshness(member, attempt, stream);
     }
@@ -181,7 +181,7 @@ final class StreamFailover {
   }
 
   /** Returns whether any connection to this member has the verdict {@code CORRUPT}. */
-  private static boolean isCorrupt(MemberKey member, List<MonitoredConnection> connections) {
+  private static boolean isCorrupt(MemberKey member, List<ConnectedMember> connections) {
     return connections.stream()
         .anyMatch(
             each ->
@@ -195,10 +195,10 @@ final class StreamFailover {
   }
 
   private static void updateFreshness(
-      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
+      ConnectedMember member, AttemptStream attempt, MonitoredStream stream) {
     MemberHealth health = member.health();
     StreamFreshness freshness = stream.freshness();
-    long latest = member.probes().latestRevision();
+    long latest = member.sender().latestRevision();
     health.revisionShownAt().ifPresent(time -> freshness.revisionShown(time, latest));
     long now = health.clock().nanoTime();
     if (attempt.hasIncompleteMessage()) {
@@ -213,7 +213,7 @@ final class StreamFailover {
     }
     if (freshness.wantsRevision(confirmedAt)) {
       member
-          .probes()
+          .sender()
           .readRevision(found -> freshness.revisionShown(confirmedAt.getAsLong(), found));
     }
   }
@@ -224,9 +224,9 @@ final class StreamFailover {
    * any thread.
    */
   private static void failOverIfStillNeeded(
-      MonitoredConnection member, AttemptStream attempt, Status why) {
+      ConnectedMember member, AttemptStream attempt, Status why) {
     if (member.health().isL7LoadBalancer() || RoutingRules.isOvertaken(member.health().verdict())) {
-      member.probes().advanceLoadBalancer();
+      member.sender().advanceLoadBalancer();
       attempt.attempt().evict(why);
     }
   }
@@ -236,7 +236,7 @@ final class StreamFailover {
    * stays at the leader, because any other member would only forward the renewals to the leader,
    * one at a time.
    */
-  private boolean mustFailOver(MonitoredConnection member, MonitoredStream stream) {
+  private boolean mustFailOver(ConnectedMember member, MonitoredStream stream) {
     long leader = balancer.leaderId().getAsLong();
     boolean isLeader = leader != 0 && leader == member.connection().member().memberId();
     return member.health().wants(WantedAction.FAIL_OVER_STREAMS)
@@ -253,12 +253,12 @@ final class StreamFailover {
    * member is faulty.
    */
   private static boolean isStuck(
-      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
+      ConnectedMember member, AttemptStream attempt, MonitoredStream stream) {
     MemberHealth health = member.health();
     StreamProgress progress = stream.progress();
     long stuckFor = attempt.openFor();
     if (!stream.isRenewal() && progress.hasBegun()) {
-      progress.tick(member.probes().latestRevision(), stream.canRequestProgress());
+      progress.tick(member.sender().latestRevision(), stream.canRequestProgress());
       if (progress.isRequestDue()) {
         stream.requestProgress();
       }
@@ -273,12 +273,13 @@ final class StreamFailover {
    * is that a later probe has been answered. After that response, the stream gets one more tick,
    * because members answer in any order after a stall.
    */
-  private static boolean isMisdirected(MonitoredConnection member, Episode episode) {
+  private static boolean isMisdirected(ConnectedMember member, Episode episode) {
     boolean wasOvertaken = episode.isOvertaken;
     episode.isOvertaken = member.health().isCurrentAt(episode.startNanos);
     if (!episode.isOvertaken) {
       member.quorum().lookForFault();
     }
-    return wasOvertaken && (episode.length >= episode.failoverDelay() || member.isFaultShown());
+    return wasOvertaken
+        && (episode.length >= episode.failoverDelay() || member.quorum().isFaultShown());
   }
 }

@@ -5,7 +5,9 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The connections that each kind of request may use, according to the pick policy and the members'
@@ -19,6 +21,7 @@ import java.util.List;
  * @param readers the connections for requests that every member serves locally, even a learner
  * @param all the connections for requests that are pinned to one endpoint or member
  * @param stalled the connections that have stopped answering, and therefore get no plain writes
+ * @param holds why writes have to wait; empty if they do not
  */
 public record PickTargets(
     List<EndpointConnection> leader,
@@ -26,10 +29,11 @@ public record PickTargets(
     List<EndpointConnection> voters,
     List<EndpointConnection> readers,
     List<EndpointConnection> all,
-    List<EndpointConnection> stalled) {
+    List<EndpointConnection> stalled,
+    Set<WriteHold> holds) {
   /** No targets at all, so that every call waits. */
   public static final PickTargets NONE =
-      new PickTargets(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+      new PickTargets(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Set.of());
 
   public PickTargets {
     leader = List.copyOf(leader);
@@ -38,6 +42,7 @@ public record PickTargets(
     readers = List.copyOf(readers);
     all = List.copyOf(all);
     stalled = List.copyOf(stalled);
+    holds = Set.copyOf(holds);
   }
 
   /**
@@ -60,31 +65,56 @@ public record PickTargets(
     List<EndpointConnection> readers = usable(preferIntact(connected));
     // If only learners are connected, use them: they reject the calls with a clear error.
     List<EndpointConnection> voting = voters.isEmpty() ? readers : usable(preferIntact(voters));
-    List<EndpointConnection> leader = voters.isEmpty() ? readers : forWrites(leaders, voters);
-    List<EndpointConnection> anyVoter = voters.isEmpty() ? readers : usable(voters);
-    List<EndpointConnection> writers =
+    boolean needsLeader =
         switch (policy) {
-          case ROUND_ROBIN, LEAST_BUSY -> isHandover ? leader : anyVoter;
-          case LEADER_FOR_WRITES, QUICKEST, LEADER_FIRST -> leader;
+          case ROUND_ROBIN, LEAST_BUSY -> isHandover;
+          case LEADER_FOR_WRITES, QUICKEST, LEADER_FIRST -> true;
         };
-    boolean readsAtLeader =
-        policy == PickPolicy.LEADER_FIRST && !isHandover && !isUnfitForReads(leaders);
+    List<EndpointConnection> writers = voters.isEmpty() ? readers : needsLeader ? leaders : voters;
     List<EndpointConnection> stalled =
         all.stream().filter(each -> each.health().wants(WantedAction.HOLD_WRITES)).toList();
-    return new PickTargets(writers, readsAtLeader ? leader : voting, voting, readers, all, stalled);
+    Set<WriteHold> holds = whyWritesWait(writers, voters, stalled, isHandover);
+    List<EndpointConnection> leader =
+        holds.contains(WriteHold.NO_QUORUM) ? List.of() : usable(writers);
+    boolean readsAtLeader =
+        policy == PickPolicy.LEADER_FIRST && !isHandover && !isUnfitForReads(leaders);
+    return new PickTargets(
+        leader, readsAtLeader ? leader : voting, voting, readers, all, stalled, holds);
+  }
+
+  /**
+   * Returns all reasons why new writes have to wait.
+   *
+   * @param writers the connections that the pick policy allows for writes
+   */
+  private static Set<WriteHold> whyWritesWait(
+      List<EndpointConnection> writers,
+      List<EndpointConnection> voters,
+      List<EndpointConnection> stalled,
+      boolean isHandover) {
+    Set<WriteHold> reasons = EnumSet.noneOf(WriteHold.class);
+    if (usable(writers).isEmpty() && !usable(voters).isEmpty()) {
+      reasons.add(isHandover ? WriteHold.HANDOVER : WriteHold.NO_LEADER);
+    }
+    if (writers.size() == 1
+        && voters.size() > 1
+        && RoutingRules.holdsWritesBack(verdict(writers.get(0)))) {
+      reasons.add(WriteHold.NO_QUORUM);
+    }
+    if (!stalled.isEmpty()) {
+      reasons.add(WriteHold.UNANSWERED_PROBE);
+    }
+    return reasons;
+  }
+
+  /** Returns whether voting members are available, but writes have to wait for a leader. */
+  public boolean awaitsLeader() {
+    return holds.stream().anyMatch(WriteHold::isAboutLeader);
   }
 
   /** Returns the members that are not corrupt, or all members if each one is. */
   private static List<EndpointConnection> preferIntact(List<EndpointConnection> connections) {
     return EndpointPicker.prefer(connections, each -> verdict(each) != MemberVerdict.CORRUPT);
-  }
-
-  private static List<EndpointConnection> forWrites(
-      List<EndpointConnection> leaders, List<EndpointConnection> voters) {
-    boolean isLeaderAlone = leaders.size() == 1 && voters.size() > 1;
-    return isLeaderAlone && RoutingRules.holdsWritesBack(verdict(leaders.get(0)))
-        ? List.of()
-        : usable(leaders);
   }
 
   /**

@@ -271,6 +271,11 @@ public final class EndpointConnection {
     return netty.localAddress();
   }
 
+  /** Returns a check of whether this connection's event loop keeps up with its work. */
+  public EventLoopPulse newPulse() {
+    return new EventLoopPulse(netty);
+  }
+
   InboundTraffic inbound() {
     return inbound;
   }
@@ -311,6 +316,11 @@ public final class EndpointConnection {
    */
   public boolean wasUsedSince(long nanoTime) {
     return usedAt - nanoTime >= 0;
+  }
+
+  /** Returns when the latest call or watch stream started on this connection. */
+  public long usedAt() {
+    return usedAt;
   }
 
   public Iterable<AttemptStream> attempts() {

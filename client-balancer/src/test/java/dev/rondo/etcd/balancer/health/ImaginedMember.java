@@ -90,6 +90,7 @@ final class ImaginedMember {
               new Lag.Overtaken(awaitedAt),
               ruling.doubtedFor(),
               ruling.backoffUntil(),
+              ruling.heartbeatAt(),
               ruling.actions(),
               ruling.limits());
     }
@@ -108,8 +109,7 @@ final class ImaginedMember {
             && !is(Trait.HUNG_DISK)
             && !is(Trait.NOT_SERVING)
             && !(is(Trait.PAUSED) && now < 2 * SECOND);
-    if ((wants(WantedAction.PROBE_QUORUM) || wants(WantedAction.HEARTBEAT))
-        && !probe.isInFlight()) {
+    if ((wants(WantedAction.PROBE_QUORUM) || needsHeartbeatBy(now - TICK)) && !probe.isInFlight()) {
       probe = new LatestProbe(now - TICK, true, probe.endedAt(), probe.wasRefused());
       awaitedAt = currentAt < awaitedAt ? awaitedAt : probe.startedAt();
     }
@@ -184,7 +184,11 @@ final class ImaginedMember {
   }
 
   MemberVerdict verdict() {
-    return ruling.verdict(probe.wasRefused());
+    return Judge.verdict(ruling, probe.wasRefused());
+  }
+
+  boolean needsHeartbeatBy(long time) {
+    return ruling.heartbeatAt().stream().anyMatch(due -> due <= time);
   }
 
   boolean wants(WantedAction action) {

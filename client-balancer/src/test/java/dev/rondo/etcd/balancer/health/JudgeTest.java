@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +87,6 @@ class JudgeTest {
           FROZEN DISTANT      | HEALTHY    | OTHER_CALL  | PROBE_STATUS    | 600
           FROZEN              | HEALTHY    | LOGIN       | PROBE_STATUS    | 300
           HEALTHY             | HEALTHY    | WATCHES     | PROBE_STATUS    |
-          HEALTHY             | HEALTHY    | WATCHES     | HEARTBEAT       | 1000
-          HEALTHY             | HEALTHY    | RENEWALS    | HEARTBEAT       |
           LAGGING             | HEALTHY    | PLAIN_WRITE | PROBE_QUORUM    | 250
           LAGGING             |            | PLAIN_WRITE | PROBE_QUORUM    |
           FROZEN              | HEALTHY    | READ        | CHECK_HEALTH    | 200
@@ -149,6 +148,45 @@ class JudgeTest {
     int tick = run(member, other, waiting, judged -> judged.wants(action)).indexOf(true);
 
     assertThat(tick < 0 ? null : millis(tick)).isEqualTo(first);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # the member | leaderless | damaged | defragmenting | slow  | verdict
+          HEALTHY      | false      | false   | false         | false | HEALTHY
+          HEALTHY      | false      | false   | false         | true  | SLOW
+          HEALTHY      | false      | false   | true          | true  | DEFRAGMENTING
+          HEALTHY      | true       | false   | true          | true  | NO_QUORUM
+          LAGGING      | false      | false   | true          | true  | BEHIND
+          LAGGING      | true       | false   | true          | true  | ISOLATED
+          LAGGING      | true       | true    | true          | true  | CORRUPT
+          FROZEN       | true       | true    | true          | true  | SILENT
+          """)
+  void returnsTheMostSevereVerdict(
+      String member,
+      boolean isLeaderless,
+      boolean isDamaged,
+      boolean isDefragmenting,
+      boolean isSlow,
+      MemberVerdict expected) {
+    Ruling ruling =
+        run(member, "HEALTHY", Purpose.LINEARIZABLE_READ, judged -> judged.ruling).get(20);
+
+    assertThat(Judge.verdict(ruling, isLeaderless, isDamaged, isDefragmenting, isSlow))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WATCHES, 1000", "RENEWALS,"})
+  void needsTheFirstHeartbeatAtTheExpectedTime(Purpose waiting, @Nullable Long first) {
+    OptionalLong dueAt =
+        run("HEALTHY", "HEALTHY", waiting, judged -> judged.ruling.heartbeatAt()).get(1);
+
+    assertThat(dueAt.isEmpty() ? null : Duration.ofNanos(dueAt.getAsLong()).toMillis())
+        .isEqualTo(first);
   }
 
   @Test

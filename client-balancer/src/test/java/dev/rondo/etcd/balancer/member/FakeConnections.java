@@ -40,7 +40,6 @@ public final class FakeConnections {
               onTick.run();
               return 0;
             }),
-        timers.scheduler(),
         new ReadObserver() {});
   }
 

@@ -10,17 +10,18 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
-import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -35,8 +36,38 @@ class HealthMonitorTest {
       new HealthMonitor(
           timers,
           LivenessSettings.DEFAULT,
+          new MonitoredBalancer(
+              () -> PickTargets.NONE, () -> 0, this::judged, () -> {}, () -> {}, event -> {}));
+  private final KnownCluster cluster = new KnownCluster();
+  private final LeaderMonitor leaders =
+      new LeaderMonitor(
+          timers, cluster.leader(), Stream::empty, () -> false, monitor, event -> {}, () -> {});
+  private final ProbeSchedule schedule =
+      new ProbeSchedule(
+          timers,
           Duration.ofNanos(Limits.IDLE),
-          new MonitoredBalancer(() -> PickTargets.NONE, () -> 0, () -> {}, event -> {}));
+          () -> monitor.members().stream(),
+          monitor,
+          leaders,
+          cluster,
+          age -> ProbeSchedule.NEVER);
+
+  private void judged() {
+    schedule.judged();
+  }
+
+  private final class Pool implements ConnectedMember.Owner {
+    @Override
+    public void reportReceived(ConnectedMember member, MemberReport report) {}
+
+    @Override
+    public void drop(EndpointConnection gone, Status why) {}
+
+    @Override
+    public void unresponsive(EndpointConnection gone) {
+      unresponsive.add(gone);
+    }
+  }
 
   /** A channel that records which connection each probe is for, and never responds. */
   private final class SilentChannel extends Channel {
@@ -75,13 +106,9 @@ class HealthMonitorTest {
             new ProbeCredentials(() -> null, () -> false),
             new RestoreDetector());
 
-    monitor.add(
-        MonitoredConnection.of(
-            connection,
-            new ProbeSender(connection, sender, timers),
-            new NettyView(),
-            () -> unresponsive.add(connection)));
+    monitor.add(new ConnectedMember(connection, sender, timers, leaders, new Pool()));
     connection.becomeReady(1, Duration.ZERO);
+    schedule.update();
     return connection;
   }
 

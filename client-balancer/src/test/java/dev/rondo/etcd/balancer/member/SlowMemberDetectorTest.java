@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.health.MemberLatency;
 import dev.rondo.etcd.balancer.health.ReadPath;
 import dev.rondo.etcd.balancer.health.TimedProbe;
 import dev.rondo.etcd.balancer.health.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.PickRequest;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +41,25 @@ class SlowMemberDetectorTest {
   private final EndpointConnection c = FakeConnections.ready(new MemberHealth(context));
   private final Map<EndpointConnection, Integer> delays = new HashMap<>(); // in milliseconds
   private final SlowMemberDetector detector =
-      new SlowMemberDetector(ReadPath.QUORUM, fakes.timers, () -> 0, this::probe, () -> {});
+      new SlowMemberDetector(
+          ReadPath.QUORUM, fakes.timers.scheduler(), () -> 0, this::probe, () -> {});
+  private final SlowMemberDetector local =
+      new SlowMemberDetector(
+          ReadPath.LOCAL, fakes.timers.scheduler(), () -> 0, this::probe, () -> {});
   private int probes;
+  private @Nullable Timer nextStep;
 
   @BeforeEach
   void connect() {
     detector.update(List.of(a, b, c));
+    step();
+  }
+
+  /** Runs the detector's steps on time, as the probe schedule does. */
+  private void step() {
+    Timer.stop(nextStep);
+    long sleep = Math.min(detector.stepIfDue(), local.stepIfDue());
+    nextStep = sleep == ProbeSchedule.NEVER ? null : fakes.timers.schedule(this::step, sleep);
   }
 
   private void probe(EndpointConnection connection, ReadPath path) {
@@ -65,10 +80,12 @@ class SlowMemberDetectorTest {
       detector.readCompleted();
     }
     detector.check(/* isReadLate= */ false);
+    step();
   }
 
   private void lateRead() {
     detector.check(/* isReadLate= */ true);
+    step();
   }
 
   private int probesDuring(Duration length, Runnable everyTenMillis) {
@@ -192,11 +209,11 @@ class SlowMemberDetectorTest {
   @Test
   void theFirstReadComparesNewMembersIfOneIsDistant() {
     delays.put(a, 20);
-    var local =
-        new SlowMemberDetector(ReadPath.LOCAL, fakes.timers, () -> 0, this::probe, () -> {});
+
     local.update(List.of(a, b, c));
     local.update(List.of(b, c));
     local.update(List.of(a, b, c)); // after a reconnect, the distances are always compared
+    step();
     time.advance(ofSeconds(1));
     assertThat(latency(a).isSlow()).isFalse();
 

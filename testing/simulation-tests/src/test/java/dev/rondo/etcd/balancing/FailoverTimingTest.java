@@ -116,8 +116,16 @@ class FailoverTimingTest {
     assertThat(dropped()).isEmpty();
   }
 
+  @Test
+  void aClientThatMakesCallsReconnectsWithinAThirdOfTheDowntime() {
+    Duration down = cluster.time(() -> restartFollowerAfter(ofSeconds(6)));
+    kv.get("key");
+
+    assertThat(untilConnected()).isLessThan(down.dividedBy(3));
+  }
+
   @ParameterizedTest
-  @CsvSource({"1, 600", "2, 1000", "6, 2700", "60, 5100", "600, 5100", "602, 5100"})
+  @CsvSource({"1, 600", "2, 1000", "60, 5100", "600, 5100", "602, 5100"})
   void theReconnectDelayGrowsWithTheDowntimeUpToFiveSeconds(int seconds, int millis) {
     restartFollowerAfter(ofSeconds(seconds));
     kv.get("key");

@@ -104,7 +104,11 @@ class FrozenLeaderTest {
       Duration untilFailure =
           cluster.runUntil("a put has failed", () -> puts.stream().anyMatch(Future::isDone));
 
-      assertThat(untilFailure.plus(cluster.time(() -> kv.put("key", "next"))))
+      // A simulated follower learns of the new leader late, and loses writes until then.
+      Duration pause = Duration.ofMillis(policy == PickPolicy.ROUND_ROBIN ? 100 : 0);
+      cluster.advance(pause);
+
+      assertThat(untilFailure.plus(pause).plus(cluster.time(() -> kv.put("key", "next"))))
           .isLessThan(Duration.ofMillis(200));
     }
   }

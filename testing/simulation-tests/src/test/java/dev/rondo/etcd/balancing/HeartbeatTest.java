@@ -28,9 +28,11 @@ import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -64,25 +66,57 @@ class HeartbeatTest {
     }
     cluster.advance(ofSeconds(70)); // a stream asks for the version once
 
-    assertThat(probesDuring(ofMinutes(5))).isBetween(280, 300);
+    assertThat(probesDuring(ofMinutes(5)))
+        .as("and one a minute at each other member")
+        .isEqualTo(300 + 2 * 5);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {100, 250, 1_000})
-  void heartbeatIntervalsAreJittered(int millis) {
+  void heartbeatsAreOneIntervalApart(int millis) {
     var unused = new TimedWatcher(cluster, Connection.builder().heartbeat(ofMillis(millis)));
-    cluster.advance(ofSeconds(5));
+    cluster.advance(ofSeconds(65)); // until the client has found its slot
 
     List<Duration> pauses = Stream.generate(this::untilNextProbe).limit(30).skip(1).toList();
 
-    assertThat(Collections.max(pauses).minus(Collections.min(pauses))).isGreaterThan(ofMillis(25));
     assertThat(pauses)
-        .allSatisfy(pause -> assertThat(pause).isCloseTo(ofMillis(millis + 50), ofMillis(75)));
+        .allSatisfy(pause -> assertThat(pause).isCloseTo(ofMillis(millis), ofMillis(2)));
   }
 
   private Duration untilNextProbe() {
     int before = probes();
     return cluster.runUntil("a probe", () -> probes() > before);
+  }
+
+  @Test
+  void theHeartbeatsOfAFleetThatStartsAtOnceSpreadOverTenSlots() {
+    IntStream.range(0, 100)
+        .mapToObj(i -> cluster.newProcess().connect(Connection.builder()))
+        .toList()
+        .forEach(
+            connection -> KvClient.over(connection).async().watch(TimedWatcher.RANGE, batch -> {}));
+    cluster.advance(ofSeconds(70));
+    Map<Long, Integer> heartbeats = new TreeMap<>(); // by hundredth of a second
+    for (SimulatedMember member : cluster.members()) {
+      member
+          .load()
+          .onRequest(
+              request -> heartbeats.merge(cluster.now().toMillis() / 10 % 100, 1, Integer::sum));
+    }
+
+    cluster.advance(ofSeconds(1));
+
+    assertThat(heartbeats).containsOnlyKeys(0L, 10L, 20L, 30L, 40L, 50L, 60L, 70L, 80L, 90L);
+    assertThat(heartbeats.values()).allSatisfy(count -> assertThat(count).isLessThan(25));
+  }
+
+  @Test
+  void betweenItsProbesAnIdleClientWakesUpOnlyToCheckItsChannel() {
+    long withoutClient = tasksDuring(ofSeconds(45));
+    KvClient.over(cluster.connect()).get("key");
+    cluster.advance(ofSeconds(310));
+
+    assertThat(tasksDuring(ofSeconds(45)) - withoutClient).isEqualTo(45 / 5);
   }
 
   @Test
@@ -163,7 +197,7 @@ class HeartbeatTest {
 
     int quorumProbes = countRanges(ofSeconds(30));
 
-    assertThat(quorumProbes).isLessThanOrEqualTo(30);
+    assertThat(quorumProbes).as("the client may change its slot once").isLessThanOrEqualTo(31);
     assertThat(watcher.moves()).isZero();
     assertThat(watcher.watch.state()).isEqualTo(WatchState.ACTIVE);
   }
@@ -238,7 +272,7 @@ class HeartbeatTest {
         assertThat(quiet.watch.staleness()).isLessThan(ofMillis(1_300));
       }
 
-      assertThat(requests).hasOnlyElementsOfType(RangeRequest.class).hasSizeBetween(27, 30);
+      assertThat(requests).hasOnlyElementsOfType(RangeRequest.class).hasSizeBetween(30, 31);
     }
   }
 

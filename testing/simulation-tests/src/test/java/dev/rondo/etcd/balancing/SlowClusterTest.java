@@ -75,7 +75,7 @@ class SlowClusterTest {
     cluster.advance(ofSeconds(1));
     delayUnevenly();
     IntStream.range(0, 3).forEach(i -> kv.get("key"));
-    cluster.advance(ofSeconds(3));
+    cluster.advance(ofSeconds(6)); // the calls cause one poll for alarms
     int before = probes();
 
     cluster.advance(ofSeconds(10));

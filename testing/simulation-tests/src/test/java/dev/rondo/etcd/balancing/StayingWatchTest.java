@@ -163,7 +163,7 @@ class StayingWatchTest {
     watcher.watch.close();
     writer.put("other", "first");
     cluster.consensus().compact(writer.put("other", "second").header().revision().value());
-    cluster.advance(ofSeconds(1));
+    cluster.advance(ofMillis(1_150)); // until just after the first heartbeat
 
     follower.lag(ofHours(1));
     TimedWatcher.change(cluster, writer);

@@ -138,7 +138,7 @@ class VerdictTimesTest {
 
   private SimulatedMember watch() {
     cluster.await(kv.watch(KeyRange.all(), batch -> {}));
-    cluster.advance(ofMillis(1_020)); // until just after the first heartbeat
+    cluster.advance(ofMillis(1_120)); // until just after the first heartbeat
 
     return cluster.members().stream()
         .filter(member -> !member.watchedKeys().isEmpty())

@@ -1,0 +1,301 @@
+package dev.rondo.etcd.balancer.member;
+
+import dev.rondo.etcd.balancer.credentials.Token;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.Limits;
+import dev.rondo.etcd.balancer.health.Limits.LeaderLimits;
+import dev.rondo.etcd.balancer.health.Limits.ProbeLimits;
+import dev.rondo.etcd.balancer.health.ReadPath;
+import dev.rondo.etcd.balancer.health.WantedAction;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when each member gets a probe. Each concern states how old its evidence may be, and the
+ * schedule sends the probes that are due. It then sleeps until the next probe is due, or until an
+ * event changes what is needed. Evidence counts whoever asked for it: for example, a watch
+ * heartbeat also keeps its connection warm, and any status response also reports the alarms.
+ *
+ * <p>{@link #judged} sends the probes for a suspected fault, and {@link #update} sends all others.
+ * Both run in gRPC's synchronization context.
+ */
+public final class ProbeSchedule {
+  /** The time until a probe that is not planned at all. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** A reason to probe a member from time to time. */
+  enum Concern {
+    HEARTBEAT,
+    WARM_CONNECTION,
+    PROMOTION,
+    LEADER,
+    LOST_LEADER,
+    ALARMS,
+    PERMISSION
+  }
+
+  /**
+   * The order of preference for the member to poll for alarms. The member with the fastest read
+   * probably has the least load. Polling a random member would lengthen the queue of a busy member,
+   * until all clients avoided that member as slow.
+   */
+  private static final Comparator<ConnectedMember> POLL_PREFERENCE =
+      Comparator.comparing((ConnectedMember member) -> !member.isHealthyVoter())
+          .thenComparingLong(ProbeSchedule::latestReadTime)
+          .thenComparingLong(ConnectedMember::reportedAt);
+
+  private final ContextTimers timers;
+  private final long keepWarm;
+  private final Supplier<Stream<ConnectedMember>> connected;
+  private final HealthMonitor monitor;
+  private final LeaderMonitor leaders;
+  private final KnownCluster cluster;
+  private final LongUnaryOperator memberList;
+  private final HeartbeatSlots slots;
+  private final double jitter;
+  private long now; // when the current update began
+  private long sleep; // the time from then until the next probe is due
+  private long alarmsPolledAt;
+  private @Nullable Timer timer;
+  private boolean isStopped;
+
+  /**
+   * Creates a schedule that does nothing before the first {@link #update}.
+   *
+   * @param keepWarm how long a connection may be unused
+   * @param connected returns the members that accept calls
+   * @param memberList requests the member list if the client needs one that is younger than the
+   *     given age, and returns the time until the next request
+   */
+  public ProbeSchedule(
+      ContextTimers timers,
+      Duration keepWarm,
+      Supplier<Stream<ConnectedMember>> connected,
+      HealthMonitor monitor,
+      LeaderMonitor leaders,
+      KnownCluster cluster,
+      LongUnaryOperator memberList) {
+    this.timers = timers;
+    this.keepWarm = keepWarm.toNanos();
+    this.connected = connected;
+    this.monitor = monitor;
+    this.leaders = leaders;
+    this.cluster = cluster;
+    this.memberList = memberList;
+    this.slots = new HeartbeatSlots(timers.scheduler(), monitor.settings().heartbeat().toNanos());
+    this.jitter = timers.scheduler().random().nextDouble();
+    this.alarmsPolledAt = timers.scheduler().nanoTime();
+  }
+
+  /** Sends the probes that the judge has requested at this tick, because a response is overdue. */
+  public void judged() {
+    update(); // first, because a heartbeat also serves as a quorum probe
+    for (ConnectedMember member : monitor.members()) {
+      if (member.health().wants(WantedAction.PROBE_STATUS)) {
+        member.prober().status();
+      }
+      if (member.health().wants(WantedAction.CHECK_HEALTH)) {
+        member.prober().healthCheck();
+      }
+      if (member.health().wants(WantedAction.PROBE_QUORUM)) {
+        member.quorum().probe();
+      }
+      Token suspected = member.connection().takeDoubtedToken();
+      if (suspected != null && member.canConfirm()) {
+        member.tokenCheck().start(suspected);
+      }
+    }
+  }
+
+  /** Sends the periodic probes that are due, and sets the timer for the next one. */
+  public void update() {
+    if (isStopped) {
+      return;
+    }
+    now = timers.scheduler().nanoTime();
+    sleep = NEVER;
+    List<ConnectedMember> members = connected.get().toList();
+    monitor.members().forEach(this::sendHeartbeat); // stranded watches outlast the disconnect
+    for (ConnectedMember member : members) {
+      keepWarm(member);
+      detectPromotion(member);
+      findLeader(member);
+    }
+    pollAlarms(members);
+    sleepAtMost(monitor.latency().compareIfDue());
+    sleepAtMost(memberList.applyAsLong(Limits.IDLE));
+    Timer.stop(timer);
+    if (sleep != NEVER) {
+      timer = timers.schedule(this::update, sleep - (timers.scheduler().nanoTime() - now));
+    }
+  }
+
+  /**
+   * The member that serves the watches has to show that it is up to date, once per heartbeat
+   * interval. A linearizable read or a write at that member shows it too. On old etcd versions, the
+   * member that renews the leases also gets heartbeats.
+   */
+  private void sendHeartbeat(ConnectedMember member) {
+    OptionalLong neededAt = member.health().heartbeatAt();
+
+    if (neededAt.isPresent()
+        && isDue(slots.align(neededAt.getAsLong(), member.askedAt().get(Concern.HEARTBEAT)), 0)) {
+      member.askedAt().put(Concern.HEARTBEAT, now);
+      slots.heartbeatSent();
+      member.quorum().heartbeat();
+    }
+  }
+
+  /**
+   * A connection without calls and answered probes gets a status probe. This keeps NATs and
+   * firewalls from dropping the connection, and detects a dropped connection before a call uses it.
+   */
+  private void keepWarm(ConnectedMember member) {
+    long usedAt = later(member.connection().usedAt(), member.sender().answeredAt());
+    if (isDue(member, Concern.WARM_CONNECTION, usedAt, keepWarm)
+        && !member.connection().has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)) {
+      member.health().liveness().expectProbeResponse();
+      member.prober().status();
+    }
+  }
+
+  /** A learner may have become a voting member. */
+  private void detectPromotion(ConnectedMember member) {
+    long askedAt = member.prober().statusRequestedAt();
+    if (!member.isVoter()
+        && isDue(member, Concern.PROMOTION, askedAt, ProbeLimits.LEARNER_INTERVAL)) {
+      member.prober().status();
+    }
+  }
+
+  /**
+   * While the leader is unknown or writes wait for it, each member is asked who the leader is. Only
+   * a client whose calls need the leader asks at the short interval, because all clients lose the
+   * leader at the same moment.
+   */
+  private void findLeader(ConnectedMember member) {
+    LeaderTracker tracker = leaders.tracker();
+    OptionalLong heldSince = leaders.writesHeldSince();
+    if ((heldSince.isEmpty() && !tracker.isUnknown()) || !isDue(now, leaders.untilElection())) {
+      return;
+    }
+    boolean isUrgent = heldSince.isPresent() && leaders.isLeaderNeeded();
+    long interval =
+        isUrgent
+            ? LeaderLimits.urgentInterval(now - heldSince.getAsLong(), jitter)
+            : LeaderLimits.RELAXED_INTERVAL;
+    long askedAt = member.prober().statusRequestedAt();
+    if (!isUrgent && heldSince.isPresent()) {
+      askedAt = later(askedAt, heldSince.getAsLong());
+    }
+    if (isDue(member, Concern.LEADER, askedAt, interval)) {
+      MemberReport report = member.report();
+      if (heldSince.isPresent() && report != null && tracker.isLeader(report)) {
+        member.sender().expectResponse(); // it gets no writes, which would show that it is silent
+      }
+      member.prober().leader();
+    }
+    // If another member confirms a quorum, the leader is alive, and writes can go through that
+    // member.
+    if (heldSince.isPresent()
+        && tracker.isMissing()
+        && isDue(
+            member,
+            Concern.LOST_LEADER,
+            isUrgent ? now - interval : heldSince.getAsLong(),
+            interval)) {
+      member.quorum().probe();
+    }
+  }
+
+  /**
+   * A corrupt member answers reads normally, so only the alarms in a status response reveal it. One
+   * healthy member's status is enough, and a client that makes no calls needs it less often. While
+   * an alarm is active, all members are asked, if necessary with a new token.
+   */
+  private void pollAlarms(List<ConnectedMember> members) {
+    boolean isAlarmActive = !cluster.alarms().isEmpty();
+    long knownAt = alarmsPolledAt;
+    for (ConnectedMember member : members) {
+      long reportedAt = member.reportedAt();
+      if (member.hasLeader() && member.isHealthyVoter()) {
+        knownAt = later(knownAt, reportedAt);
+      }
+      if (member.hasLostStatusPermission()) {
+        if (isDue(
+            member,
+            Concern.PERMISSION,
+            member.prober().statusRequestedAt(),
+            ProbeLimits.DENIED_STATUS_INTERVAL)) {
+          member.prober().leader();
+        }
+      } else if (isAlarmActive
+          && member.isStatusReadable()
+          && isDue(member, Concern.ALARMS, reportedAt, ProbeLimits.ALARM_INTERVAL)) {
+        member.prober().statusWithLogin();
+      }
+    }
+    ConnectedMember polled =
+        members.stream().filter(ConnectedMember::hasLeaderInfo).min(POLL_PREFERENCE).orElse(null);
+    long since = knownAt;
+    boolean isInUse = members.stream().anyMatch(each -> each.connection().wasUsedSince(since));
+    if (!isAlarmActive
+        && polled != null
+        && isDue(knownAt, isInUse ? ProbeLimits.ALARM_INTERVAL : ProbeLimits.IDLE_ALARM_INTERVAL)) {
+      alarmsPolledAt = now;
+      sleepAtMost(ProbeLimits.IDLE_ALARM_INTERVAL);
+      polled.prober().leader();
+    }
+  }
+
+  private static long latestReadTime(ConnectedMember member) {
+    return Math.min(
+        member.health().latency(ReadPath.LOCAL).latestReadTime(),
+        member.health().latency(ReadPath.QUORUM).latestReadTime());
+  }
+
+  /**
+   * Returns whether the caller has to probe the member now. A probe that stays unanswered is
+   * repeated only after another {@code maxAge}.
+   */
+  private boolean isDue(ConnectedMember member, Concern concern, long evidenceAt, long maxAge) {
+    long askedAt = member.askedAt().getOrDefault(concern, evidenceAt);
+    boolean isDue = isDue(later(evidenceAt, askedAt), maxAge);
+    if (isDue) {
+      member.askedAt().put(concern, now);
+      sleepAtMost(maxAge);
+    }
+    return isDue;
+  }
+
+  /** Returns whether the evidence is too old. If it is not, sets the timer for when it will be. */
+  private boolean isDue(long evidenceAt, long maxAge) {
+    long left = evidenceAt + maxAge - now;
+    if (left > 0) {
+      sleepAtMost(left);
+    }
+    return left <= 0;
+  }
+
+  private void sleepAtMost(long time) {
+    sleep = Math.min(sleep, time);
+  }
+
+  private static long later(long one, long other) {
+    return one - other > 0 ? one : other;
+  }
+
+  /** Stops permanently, because the channel is closed. */
+  public void stop() {
+    isStopped = true;
+    Timer.stop(timer);
+  }
+}
