@@ -127,7 +127,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
     firstObservers.forEach(observers::add);
     this.scheme = source.scheme();
     this.isSchemeChosen = source.isSchemeChosen();
-    this.dns = new DnsClient(settings.dnsServers(), scheduler::nanoTime);
+    this.dns = new DnsClient(settings.dnsServers(), scheduler);
     this.credentials =
         new ConnectionCredentials(
             scheme, tls, scheduler, this::runBlocking, this::onCredentialsReloaded);
@@ -139,7 +139,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
                 credentials::bundle,
                 this,
                 new HostLookup(dns),
-                new KnownHosts(scheduler, dnsOutages),
+                new KnownHosts(dnsOutages),
                 this::runBlocking,
                 scheduler,
                 new ProbeCredentials(
@@ -178,7 +178,6 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
             dns,
             dnsOutages,
             calls,
-            this::runBlocking,
             channel,
             listed ->
                 PlaintextRule.violation(

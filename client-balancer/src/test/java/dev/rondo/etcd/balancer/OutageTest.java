@@ -9,18 +9,21 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.connect.DnsClient;
+import dev.rondo.etcd.balancer.connect.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.SystemTexts;
-import dev.rondo.etcd.testing.dns.DnsRecords;
-import dev.rondo.etcd.testing.dns.DnsServer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -104,20 +107,19 @@ class OutageTest {
   }
 
   @Test
-  void closingWhileAHostIsLookedUpLogsNothing() {
-    try (DnsServer dns = DnsServer.start(new DnsRecords().host("m0.etcd.test", "127.0.0.1"))) {
-      dns.pause();
+  void closingWhileAHostIsLookedUpLogsNothing() throws IOException {
+    try (DatagramSocket dns = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      dns.setSoTimeout((int) PATIENCE.toMillis());
       Connection connection =
           Connection.builder()
               .endpoints("http://m0.etcd.test:" + server.port())
-              .dnsServers(dns.address())
+              .dnsServers((InetSocketAddress) dns.getLocalSocketAddress())
               .build();
-      await().until(OutageTest::isLookingUp);
+      dns.receive(new DatagramPacket(new byte[512], 512));
 
       connection.close();
 
       await().until(() -> !isLookingUp());
-      dns.resume();
     }
     assertThat(log.text()).isEmpty();
   }
@@ -125,6 +127,6 @@ class OutageTest {
   private static boolean isLookingUp() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
-        .anyMatch(frame -> frame.getClassName().equals(DnsClient.class.getName()));
+        .anyMatch(frame -> frame.getClassName().startsWith(HostLookup.class.getPackageName()));
   }
 }

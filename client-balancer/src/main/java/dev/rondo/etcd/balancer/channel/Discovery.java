@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.connect.DnsClient;
-import dev.rondo.etcd.balancer.connect.DnsException;
 import dev.rondo.etcd.balancer.connect.DnsOutageLog;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,7 +37,6 @@ import org.slf4j.Logger;
  * client follows the member list, the members' URLs take priority, and the seeds are the fallback.
  *
  * <p>All state is confined to the connection's scheduler thread, except for the volatile fields.
- * DNS lookups run on threads that may block.
  */
 public final class Discovery {
   private static final Logger log = ConnectionLog.get();
@@ -52,7 +49,6 @@ public final class Discovery {
   private final DnsOutageLog dnsOutages;
   private final Calls calls;
   private final Scheduler scheduler;
-  private final Executor lookups;
   private final EndpointChannel channel;
   private final Consumer<ConnectionEvent> events;
   private final List<PeriodicRefresh> refreshes = new ArrayList<>();
@@ -74,7 +70,6 @@ public final class Discovery {
    * Creates an instance that does nothing until {@link #start} is called.
    *
    * @param calls is used to read the member list
-   * @param lookups runs the DNS lookups, which block
    * @param channel receives the endpoints that are found
    * @param objection returns why the client must not use these endpoints from the member list
    * @param events is notified of endpoint changes and failed lookups
@@ -84,7 +79,6 @@ public final class Discovery {
       DnsClient dns,
       DnsOutageLog dnsOutages,
       Calls calls,
-      Executor lookups,
       EndpointChannel channel,
       Function<List<Endpoint>, Optional<String>> objection,
       Consumer<ConnectionEvent> events) {
@@ -93,7 +87,6 @@ public final class Discovery {
     this.calls = calls;
     this.scheduler = calls.scheduler();
     this.groups = new ActiveEndpointGroups(scheduler.nanoTime());
-    this.lookups = lookups;
     this.channel = channel;
     this.events = events;
     this.installed = source.fixed();
@@ -182,29 +175,28 @@ public final class Discovery {
   }
 
   private CompletableFuture<Duration> queryDns(EndpointSource.Srv srv, SrvLookup lookup) {
-    CompletableFuture<Duration> next = new CompletableFuture<>();
-    lookups.execute(
-        () -> {
-          try {
-            SrvLookup.SrvAnswer srvAnswer = lookup.resolve();
-            dnsFailure = "";
-            dnsOutages.answered(this);
-            onScheduler(() -> endpointsFound(srvAnswer.groups()));
-            next.complete(srvAnswer.ttl());
-          } catch (LinkageError e) {
-            dnsFailure = srv.service() + ": " + e;
-            channel.fail(e);
-            next.complete(INTERVAL_WITHOUT_ENDPOINTS);
-          } catch (DnsException | RuntimeException e) {
-            String reason = srv.service() + ": " + e.getMessage();
-            dnsFailure = reason;
-            logOutage(srv, String.valueOf(e.getMessage()));
-            onScheduler(() -> reportFailure(DNS, reason));
-            next.complete(
-                hasEndpoints() ? INTERVAL_WHILE_DISCONNECTED : INTERVAL_WITHOUT_ENDPOINTS);
-          }
-        });
-    return next;
+    return lookup
+        .resolve()
+        .handle(
+            (answer, failure) -> {
+              if (failure == null) {
+                onScheduler(() -> endpointsFound(answer.groups()));
+                return answer.ttl();
+              }
+              onScheduler(() -> srvFailed(srv, CompletionExceptions.unwrapped(failure)));
+              return hasEndpoints() ? INTERVAL_WHILE_DISCONNECTED : INTERVAL_WITHOUT_ENDPOINTS;
+            });
+  }
+
+  private void srvFailed(EndpointSource.Srv srv, Throwable failure) {
+    if (failure instanceof LinkageError incompatible) {
+      dnsFailure = srv.service() + ": " + incompatible;
+      channel.fail(incompatible);
+    } else {
+      dnsFailure = srv.service() + ": " + failure.getMessage();
+      logOutage(srv, String.valueOf(failure.getMessage()));
+      reportFailure(DNS, dnsFailure);
+    }
   }
 
   /** Logs that the client keeps the endpoints from an earlier answer, if there was one. */
@@ -219,6 +211,8 @@ public final class Discovery {
   }
 
   private void endpointsFound(List<List<Endpoint>> answer) {
+    dnsFailure = "";
+    dnsOutages.answered(this);
     failures.remove(DNS);
     seeds = answer;
     updateEndpoints();

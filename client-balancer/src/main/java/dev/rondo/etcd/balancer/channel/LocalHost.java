@@ -21,7 +21,7 @@ public final class LocalHost {
     if (endpoint.scheme().isSocketFile() || endpoint.host().equals("localhost")) {
       return true;
     }
-    if (HostLookup.mayBlock(endpoint)) {
+    if (HostLookup.hasHostName(endpoint)) {
       return false; // a host name other than localhost
     }
     String withoutZone = endpoint.host().replaceFirst("%.*", "");

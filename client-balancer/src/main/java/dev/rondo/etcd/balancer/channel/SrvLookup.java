@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Finds the endpoints of a cluster in its DNS SRV records.
@@ -36,18 +37,26 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
   record SrvAnswer(List<List<Endpoint>> groups, Duration ttl) {}
 
   /**
-   * Looks up the records, and blocks until there is a response.
-   *
-   * @throws DnsException if the lookup fails, or if it returns no endpoint
+   * Looks up the records without blocking. The future fails with a {@link DnsException} if the
+   * lookup fails, or if it returns no endpoint.
    */
-  SrvAnswer resolve() throws DnsException {
-    List<SrvRecord> records = dns.srvRecords(srv.service());
+  CompletableFuture<SrvAnswer> resolve() {
+    return dns.srvRecords(srv.service()).thenCompose(this::answer);
+  }
+
+  private CompletableFuture<SrvAnswer> answer(List<SrvRecord> records) {
     records.forEach(record -> srv.domain().addTarget(record.target()));
     List<List<Endpoint>> groups = groups(records);
-    if (groups.isEmpty()) {
-      throw new DnsException("no usable SRV records found" + other());
+    if (!groups.isEmpty()) {
+      return CompletableFuture.completedFuture(new SrvAnswer(groups, ttl(records)));
     }
-    return new SrvAnswer(groups, ttl(records));
+    return dns.srvRecords(srv.otherService())
+        .handle(
+            (others, failure) -> {
+              String advice =
+                  failure != null || others.isEmpty() ? NO_RECORDS_ADVICE : schemeAdvice();
+              throw new DnsException("no usable SRV records found" + advice);
+            });
   }
 
   /** Groups the endpoints by SRV priority. The lowest number, which is preferred, comes first. */
@@ -83,18 +92,12 @@ record SrvLookup(EndpointSource.Srv srv, Endpoint.Scheme scheme, DnsClient dns, 
     return Durations.clamp(ttl, MIN_TTL, MAX_TTL);
   }
 
-  private String other() {
-    try {
-      return dns.srvRecords(srv.otherService()).isEmpty()
-          ? NO_RECORDS_ADVICE
-          : ", but "
-              + srv.otherService()
-              + " has records; "
-              + (scheme.isSecure()
-                  ? "to use them without TLS, set DnsSrv.Builder.plaintext(true)"
-                  : "to use them with TLS, remove DnsSrv.Builder.plaintext(true)");
-    } catch (DnsException e) {
-      return NO_RECORDS_ADVICE;
-    }
+  private String schemeAdvice() {
+    return ", but "
+        + srv.otherService()
+        + " has records; "
+        + (scheme.isSecure()
+            ? "to use them without TLS, set DnsSrv.Builder.plaintext(true)"
+            : "to use them with TLS, remove DnsSrv.Builder.plaintext(true)");
   }
 }

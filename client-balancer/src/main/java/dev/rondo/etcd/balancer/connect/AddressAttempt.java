@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -21,10 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt to connect to an endpoint at one of its addresses, as part of a {@link
- * ConnectAttempt}. It creates a gRPC subchannel, waits for the handshake, asks the member for its
- * identity, and checks that the member belongs to the right cluster. The result is either a usable
- * connection or a {@link ConnectFailure}.
+ * One try of a {@link ConnectionRace}, at one of the endpoint's addresses. It creates a gRPC
+ * subchannel, waits for the handshake, asks the member for its identity, and checks that the member
+ * belongs to the right cluster. The result is either a usable connection or a {@link
+ * ConnectFailure}.
  *
  * <p>After a success, this object continues to receive the subchannel's state changes, and tells
  * the {@link EndpointPool} when the connection is lost.
@@ -32,10 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 final class AddressAttempt {
-
-  /** The delay before the identity probe is sent again after a transient error. */
-  private static final Duration PROBE_RETRY_DELAY = Duration.ofMillis(100);
-
   /** An address of a type that no transport supports, so that connecting to it sends nothing. */
   private static final SocketAddress NOWHERE = new SocketAddress() {};
 
@@ -48,18 +45,18 @@ final class AddressAttempt {
     CONNECTING,
     /** The connection is established, but the member has not been identified and accepted yet. */
     IDENTIFYING,
-    /** The attempt has succeeded, and the connection has been handed to the attempt's owner. */
+    /** The try has succeeded, and the connection has been handed to the race's owner. */
     SUCCEEDED,
-    /** The attempt has failed, or was cancelled. */
+    /** The try has failed, or was cancelled. */
     ABANDONED
   }
 
   private final EndpointPool pool;
-  private final SocketAddress address;
-  private final SocketAddress dialed; // differs from address only in a simulation
+  private final ConnectPlan.Entry entry;
+  private final SocketAddress dialed; // differs from the entry's address only in a simulation
   private final boolean isAlone; // true if this will be the endpoint's only connection
   private final BalancerContext context;
-  private final ConnectAttempt owner;
+  private final ConnectionRace owner;
   private final ServerVerification verification;
   private final NettyView netty = new NettyView();
   private final Subchannel subchannel;
@@ -70,16 +67,17 @@ final class AddressAttempt {
   private final long startedAt;
   private Phase phase = Phase.CONNECTING;
 
-  AddressAttempt(EndpointPool pool, SocketAddress address, boolean isAlone, ConnectAttempt owner) {
+  AddressAttempt(
+      EndpointPool pool, ConnectPlan.Entry entry, boolean isAlone, ConnectionRace owner) {
     this.pool = pool;
-    this.address = address;
+    this.entry = entry;
     this.isAlone = isAlone;
     this.context = pool.context();
     this.owner = owner;
     this.startedAt = context.scheduler().nanoTime();
     Endpoint endpoint = pool.endpoint();
     this.verification = new ServerVerification(context, endpoint);
-    this.dialed = context.channel().dial(address);
+    this.dialed = context.channel().dial(entry.address());
     this.subchannel = subchannel(endpoint, dialed);
     this.connection =
         new EndpointConnection(
@@ -113,8 +111,8 @@ final class AddressAttempt {
                 .build());
   }
 
-  SocketAddress address() {
-    return address;
+  ConnectPlan.Entry entry() {
+    return entry;
   }
 
   void start() {
@@ -200,8 +198,8 @@ final class AddressAttempt {
       timedOut(); // the probe's deadline came first: unlike ConnectTimeout, it counts stalls
     } else if (FailureReason.code(status).isTransient()) {
       // Retry instead of using the member unidentified, because it may belong to another cluster.
-      context.timers().schedule(this::probe, PROBE_RETRY_DELAY);
-    } else if (owner.usesLastKnownAddresses()) {
+      context.timers().schedule(this::probe, ConnectLimits.IDENTIFY_RETRY_DELAY);
+    } else if (entry.isLastKnown()) {
       fail(UNIDENTIFIED);
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
@@ -217,7 +215,7 @@ final class AddressAttempt {
             fail(ConnectFailure.of(mismatch));
           }
         };
-    if (!owner.usesLastKnownAddresses()) {
+    if (!entry.isLastKnown()) {
       context.admission().check(pool.endpoint(), report, isAlone, verdict);
     } else if (report.clusterId() == 0) {
       fail(UNIDENTIFIED);
@@ -237,8 +235,8 @@ final class AddressAttempt {
   }
 
   /**
-   * Fails the attempt with a timeout. The next attempt gets a longer timeout only if the handshake
-   * had completed, because more time does not help if the server does not accept connections.
+   * Fails the try with a timeout. The next try gets a longer timeout only if the handshake had
+   * completed, because more time does not help if the server does not accept connections.
    */
   private void timedOut() {
     pool.connectTimeout().requestEnded(/* hasExpired= */ phase == Phase.IDENTIFYING);
@@ -255,7 +253,7 @@ final class AddressAttempt {
     }
   }
 
-  /** Cancels the attempt, and closes its connection. */
+  /** Cancels the try, and closes its connection. */
   void cancel(Status why) {
     // Close the socket immediately only after the handshake, because etcd logs aborted handshakes.
     boolean isHandshakeOver = phase == Phase.IDENTIFYING;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Rotates through the IP addresses of one host name, preferring addresses that have not been tried
  * yet. Not thread-safe.
  */
-public final class AddressRotation {
+final class AddressRotation {
   private final Set<SocketAddress> tried = new LinkedHashSet<>(); // least recently tried first
   private final Map<SocketAddress, Long> memberIds = new HashMap<>(); // last reached there
   private List<SocketAddress> addresses = List.of();
@@ -24,22 +24,22 @@ public final class AddressRotation {
    * Sets the addresses from a DNS lookup. An address that disappears and later returns counts as
    * untried again.
    */
-  public void update(List<SocketAddress> found) {
+  void update(List<SocketAddress> found) {
     addresses = found;
     tried.retainAll(Set.copyOf(found));
     memberIds.keySet().retainAll(tried);
   }
 
-  public boolean hasOneAddress() {
+  boolean hasOneAddress() {
     return addresses.size() == 1;
   }
 
-  public boolean hasUntried() {
+  boolean hasUntried() {
     return untried().isPresent();
   }
 
   /** Returns the next address to try, and marks it as tried. */
-  public SocketAddress next() {
+  SocketAddress next() {
     SocketAddress next = untried().orElseGet(() -> tried.iterator().next());
     tried(next);
     return next;
@@ -51,7 +51,7 @@ public final class AddressRotation {
    *
    * @param isConnected tests a member ID
    */
-  public SocketAddress mostPromising(LongPredicate isConnected) {
+  SocketAddress mostPromising(LongPredicate isConnected) {
     SocketAddress next =
         untried()
             .or(() -> first(id -> id != null && !isConnected.test(id)))
@@ -67,7 +67,7 @@ public final class AddressRotation {
   }
 
   /** Records which member an address has led to. A learner may not tell its ID, which is then 0. */
-  public void reached(SocketAddress address, long memberId) {
+  void reached(SocketAddress address, long memberId) {
     if (memberId == 0) {
       memberIds.remove(address);
     } else {
@@ -76,7 +76,7 @@ public final class AddressRotation {
   }
 
   /** Records that an address was tried. */
-  public void tried(SocketAddress address) {
+  void tried(SocketAddress address) {
     tried.remove(address);
     tried.add(address);
   }

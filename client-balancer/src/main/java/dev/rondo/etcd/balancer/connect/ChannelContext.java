@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param listener is notified of status changes and events
  * @param hosts resolves host names
  * @param knownHosts remembers the addresses of the hosts
- * @param blockingExecutor runs tasks that block, such as host lookups
+ * @param blockingExecutor runs tasks that block, such as reading the hosts file
  * @param scheduler provides the clock and the timers, for example for probes
  * @param probeCredentials provides the user's token for probes
  * @param allowsNewCluster whether the client may switch to a new cluster ID; see {@code
@@ -54,34 +54,13 @@ public record ChannelContext(
 
   /** Returns the object that looks up the endpoint's {@link #peer}. */
   KnownHost host(Endpoint endpoint) {
-    return knownHosts.get(peer(endpoint), this::resolve);
+    return knownHosts.get(peer(endpoint), this);
   }
 
-  private void resolve(Endpoint peer, CompletableFuture<List<SocketAddress>> result) {
+  /** Starts a lookup without blocking; see {@link HostLookup#addresses}. */
+  CompletableFuture<List<SocketAddress>> lookUp(Endpoint peer, Executor blocking) {
     Environment simulated = settings.environment();
-    if (simulated != null) {
-      var unused =
-          simulated
-              .lookUp(peer)
-              .handle(
-                  (found, failure) ->
-                      failure == null
-                          ? result.complete(found)
-                          : result.completeExceptionally(failure));
-    } else if (HostLookup.mayBlock(peer)) {
-      new BackgroundLookup(this, peer, result).start();
-    } else {
-      resolveNow(peer, result);
-    }
-  }
-
-  /** Resolves a host on the calling thread, and completes {@code result}. May block. */
-  void resolveNow(Endpoint peer, CompletableFuture<List<SocketAddress>> result) {
-    try {
-      result.complete(hosts.addresses(peer));
-    } catch (Throwable e) { // including an OutOfMemoryError: the connector retries
-      result.completeExceptionally(e);
-    }
+    return simulated == null ? hosts.addresses(peer, blocking) : simulated.lookUp(peer);
   }
 
   /**

@@ -2,9 +2,8 @@ package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.internal.runtime.Durations;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
-import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class ConnectGracePeriod {
-  /**
-   * The minimum grace period after an outage. The other endpoints are backing off at that point,
-   * and only start to reconnect when the first endpoint is back.
-   */
-  private static final Duration MIN_WAIT_AFTER_OUTAGE = Duration.ofMillis(100);
-
-  private static final Duration MAX_WAIT = Duration.ofMillis(500);
-
   private enum Phase {
     NEVER_CONNECTED,
     CONNECTED,
@@ -51,10 +42,10 @@ public final class ConnectGracePeriod {
       return;
     }
     if (phase == Phase.OUTAGE) {
-      waitForOthers(connectors, MIN_WAIT_AFTER_OUTAGE);
+      waitForOthers(connectors, ConnectLimits.MIN_GRACE_AFTER_OUTAGE);
       connectors.forEach(EndpointConnector::retryNow);
     } else if (phase == Phase.NEVER_CONNECTED) {
-      waitForOthers(connectors, Duration.ZERO);
+      waitForOthers(connectors, 0);
     }
     if (!isWaiting() || connectors.stream().noneMatch(ConnectGracePeriod::isConnecting)) {
       enter(Phase.CONNECTED);
@@ -63,17 +54,17 @@ public final class ConnectGracePeriod {
 
   /**
    * Starts the grace period. It lasts as long as the first endpoint took to connect, within the
-   * bounds {@code atLeast} and {@link #MAX_WAIT}.
+   * bounds {@code atLeast} and {@link ConnectLimits#MAX_GRACE}.
    */
-  private void waitForOthers(Collection<EndpointConnector> connectors, Duration atLeast) {
-    Duration wait = atLeast;
+  private void waitForOthers(Collection<EndpointConnector> connectors, long atLeast) {
+    long wait = atLeast;
     for (EndpointConnector connector : connectors) {
       if (connector.isConnected()) {
-        wait = Durations.max(wait, connector.pool().connectTime());
+        wait = Math.max(wait, connector.pool().connectTime().toNanos());
       }
     }
     enter(Phase.WAITING_FOR_OTHERS);
-    timer = timers.schedule(this::timedOut, Durations.min(wait, MAX_WAIT));
+    timer = timers.schedule(this::timedOut, Math.min(wait, ConnectLimits.MAX_GRACE));
   }
 
   /** Returns whether calls should be held back until more endpoints have connected. */

@@ -4,6 +4,7 @@ import static dev.rondo.etcd.balancer.health.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.Limits;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
@@ -11,12 +12,12 @@ import dev.rondo.etcd.balancer.transport.NettyView;
 import java.time.Duration;
 
 /**
- * The timeout of one connection attempt. It counts only the ticks (intervals of 50 ms) in which the
- * client was able to receive data from the server. A wall-clock timeout would expire in a JVM that
- * starts with little CPU time, because such a JVM spends seconds loading classes.
+ * The timeout of one try. It counts only the {@linkplain Limits#TICK ticks} in which the client was
+ * able to receive data from the server. A wall-clock timeout would expire in a JVM that starts with
+ * little CPU time, because such a JVM spends seconds loading classes.
  *
  * <p>Time in which the connection's event loop is stalled extends the timeout to at most twice its
- * length. The attempt must fail eventually, because the next attempt may get a working event loop.
+ * length. The try must fail eventually, because the next try may get a working event loop.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -32,7 +33,7 @@ final class ConnectTimeout {
   /**
    * Creates a timeout without starting it.
    *
-   * @param onHang runs when the server has not responded for {@link Limits#CONNECT_HANG_TIME}
+   * @param onHang runs when the server has not responded for {@link ConnectLimits#HANG_TIME}
    * @param onExpired runs when the timeout expires
    */
   ConnectTimeout(
@@ -62,7 +63,7 @@ final class ConnectTimeout {
       stalled += TICK;
     } else {
       quietFor += TICK;
-      if (quietFor == Limits.CONNECT_HANG_TIME) { // a parallel attempt may reach another member
+      if (quietFor == ConnectLimits.HANG_TIME) { // a parallel try may reach another member
         onHang.run();
       }
     }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.credentials.SrvDomain;
 import dev.rondo.etcd.balancer.credentials.UserCredentials;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Environment;
@@ -49,6 +50,6 @@ public record ConnectionSettings(
     String userAgent,
     @Nullable DropInSettings dropIn,
     @Nullable Environment environment) {
-  /** Enough for the handshakes with a member on another continent, even if a packet is lost. */
-  public static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  public static final Duration DEFAULT_CONNECT_TIMEOUT =
+      Duration.ofNanos(ConnectLimits.DEFAULT_TIMEOUT);
 }

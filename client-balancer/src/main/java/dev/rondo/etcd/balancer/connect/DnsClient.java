@@ -1,5 +1,8 @@
 package dev.rondo.etcd.balancer.connect;
 
+import dev.rondo.etcd.api.internal.CompletionExceptions;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AddressedEnvelope;
@@ -21,50 +24,44 @@ import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsNameResolverTimeoutException;
 import io.netty.resolver.dns.NoopAuthoritativeDnsServerCache;
 import io.netty.resolver.dns.NoopDnsCnameCache;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries DNS servers for host addresses and SRV records. Each lookup blocks for at most {@link
- * #MAX_DURATION}. Within that time, each server is tried up to twice, with a timeout of two seconds
- * for each query. Thread-safe.
+ * Queries DNS servers for host addresses and SRV records. Each lookup returns a future, which
+ * completes within {@link ConnectLimits#DNS_LOOKUP_TIMEOUT}. It may complete on the DNS thread or
+ * the timer thread, so its callbacks must not block. Thread-safe.
  *
- * <p>The JDK's resolver is not suitable: it caches addresses for 30 seconds, which is too long if a
- * host has moved, and it does not return the time to live (TTL) of a record.
+ * <p>The JDK's resolver is not suitable: it caches addresses for too long if a host has moved, and
+ * it does not return the time to live (TTL) of a record.
  *
  * <p>This class creates no thread and no socket before its first query. From then on, it keeps one
  * UDP socket open until it is closed.
  */
 public final class DnsClient implements AutoCloseable {
-  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
   private static final String NO_RESPONSE = "did not answer";
   private static final String CLOSED = "the connection was closed";
-  private static final Duration MAX_DURATION = QUERY_TIMEOUT.multipliedBy(2);
-  private static final Duration MAX_RESOLVER_AGE = Duration.ofSeconds(10);
-
-  /**
-   * The longest time for which a resolved address is cached. This short cache protects the DNS
-   * servers, because a disconnected endpoint looks up its host several times a second.
-   */
-  private static final int MAX_TTL_SECONDS = 1;
 
   private final DnsServers servers;
   private final FailedLookups failedLookups = new FailedLookups();
   private final ErrorResponseCounter errorResponses = new ErrorResponseCounter();
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private @Nullable EventLoopGroup loops; // guarded by this
   private @Nullable DnsCache cache; // guarded by this
@@ -78,31 +75,26 @@ public final class DnsClient implements AutoCloseable {
    *
    * @param servers the DNS servers to query, without any search domains; empty to use the operating
    *     system's servers and search domains
-   * @param nanoTime a monotonic clock
    */
-  public DnsClient(List<InetSocketAddress> servers, LongSupplier nanoTime) {
+  public DnsClient(List<InetSocketAddress> servers, Scheduler scheduler) {
     this.servers = new DnsServers(List.copyOf(servers));
-    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
   }
 
   /**
-   * Returns the addresses of a host. The list is never empty.
+   * Looks up the addresses of a host. Call this method on a thread that may block, because it may
+   * have to start Netty's resolver.
    *
-   * @throws UnknownHostException if the host has no address, or if no server responds. If a lookup
-   *     of this host has {@linkplain FailedLookups failed recently}, that failure is thrown again
-   *     without a new query.
+   * @return a future of at least one address. It fails with an {@link UnknownHostException} if the
+   *     host has no address, or if no server responds. If a lookup of this host has {@linkplain
+   *     FailedLookups failed recently}, it fails in the same way without a new query.
    */
-  List<InetAddress> addresses(String host) throws UnknownHostException {
-    long start = nanoTime.getAsLong();
-    failedLookups.throwIfBackingOff(host, start);
-    try {
-      List<InetAddress> found = queryAddresses(host);
-      failedLookups.remove(host);
-      return found;
-    } catch (UnknownHostException e) {
-      failedLookups.add(host, start, e);
-      throw e;
-    }
+  CompletableFuture<List<InetAddress>> addresses(String host) {
+    long start = scheduler.nanoTime();
+    return failedLookups
+        .recentFailure(host, start)
+        .map(CompletableFuture::<List<InetAddress>>failedFuture)
+        .orElseGet(() -> queryAddresses(host, start));
   }
 
   /** Makes the next lookup of {@code host} send a query, even if a lookup has just failed. */
@@ -110,49 +102,76 @@ public final class DnsClient implements AutoCloseable {
     failedLookups.remove(host);
   }
 
-  private List<InetAddress> queryAddresses(String host) throws UnknownHostException {
+  private CompletableFuture<List<InetAddress>> queryAddresses(String host, long start) {
     long errorsBefore = errorResponses.count();
-    try {
-      return await(resolver -> resolver.resolveAll(host), MAX_DURATION.toNanos());
-    } catch (UnknownHostException e) {
-      if (errorResponses.count() != errorsBefore) {
-        throw new ErrorResponseException(host, errorResponses.latest());
-      }
-      throw e.getCause() == null ? new EmptyAnswerException(host) : e;
-    } catch (DnsException e) {
-      var unknown = new UnknownHostException(host + ": " + e.getMessage());
-      unknown.initCause(e);
-      throw unknown;
+    return query(resolver -> resolver.resolveAll(host), ConnectLimits.DNS_LOOKUP_TIMEOUT)
+        .handle(
+            (found, failure) -> {
+              if (failure == null) {
+                failedLookups.remove(host);
+                return found;
+              }
+              UnknownHostException unknown = explain(host, failure, errorsBefore);
+              failedLookups.add(host, start, unknown);
+              throw new CompletionException(unknown);
+            });
+  }
+
+  private UnknownHostException explain(String host, Throwable failure, long errorsBefore) {
+    if (!(failure instanceof UnknownHostException reported)) {
+      var unknown = new UnknownHostException(host + ": " + failure.getMessage());
+      unknown.initCause(failure);
+      return unknown;
     }
+    if (errorResponses.count() != errorsBefore) {
+      return new ErrorResponseException(host, errorResponses.latest());
+    }
+    return reported.getCause() == null ? new EmptyAnswerException(host) : reported;
   }
 
   /**
-   * Returns the SRV records of a service. The list is empty if the name does not exist or has no
-   * SRV records, or if the records say that the service is not offered.
+   * Looks up the SRV records of a service. Does not block.
    *
    * @param name the full name, such as {@code _etcd-client._tcp.example.com}
-   * @throws DnsException if no server returns a result
+   * @return a future of the records, which fails with a {@link DnsException} if no server returns a
+   *     result. The list is empty if the name does not exist or has no SRV records, or if the
+   *     records say that the service is not offered.
    */
-  public List<SrvRecord> srvRecords(String name) throws DnsException {
-    List<InetSocketAddress> inQueryOrder = servers.inQueryOrder(name);
-    if (inQueryOrder.isEmpty()) {
+  public CompletableFuture<List<SrvRecord>> srvRecords(String name) {
+    return CompletableFuture.completedFuture(name)
+        .thenComposeAsync(this::querySrv, scheduler::executeBlocking);
+  }
+
+  private CompletableFuture<List<SrvRecord>> querySrv(String name) {
+    Iterator<InetSocketAddress> untried = servers.inQueryOrder(name).iterator();
+    if (!untried.hasNext()) {
       throw new DnsException(
           "no DNS server is configured on this machine; set dnsServers(...) on the builder");
     }
-    long end = nanoTime.getAsLong() + MAX_DURATION.toNanos();
-    Set<String> failures = new LinkedHashSet<>();
-    for (InetSocketAddress server : inQueryOrder) {
-      long left = end - nanoTime.getAsLong();
-      if (left <= 0) {
-        break;
-      }
-      try {
-        return srvRecords(server, name, left);
-      } catch (UnknownHostException | DnsException e) {
-        failures.add(name(server) + " " + e.getMessage());
-      }
+    long end = scheduler.nanoTime() + ConnectLimits.DNS_LOOKUP_TIMEOUT;
+    return querySrv(name, untried, end, new LinkedHashSet<>());
+  }
+
+  /** Asks one server after the other, until a server returns a result or the time is up. */
+  private CompletableFuture<List<SrvRecord>> querySrv(
+      String name, Iterator<InetSocketAddress> untried, long end, Set<String> failures) {
+    long left = end - scheduler.nanoTime();
+    if (!untried.hasNext() || left <= 0) {
+      throw new DnsException(String.join(", ", failures));
     }
-    throw new DnsException(String.join(", ", failures));
+    InetSocketAddress server = untried.next();
+    return query(each -> each.query(server, new DefaultDnsQuestion(name, DnsRecordType.SRV)), left)
+        .thenApply(DnsClient::readAndRelease)
+        .exceptionallyComposeAsync(
+            failure -> {
+              Throwable cause = CompletionExceptions.unwrapped(failure);
+              if (!(cause instanceof DnsException || cause instanceof UnknownHostException)) {
+                return CompletableFuture.failedFuture(cause);
+              }
+              failures.add(name(server) + " " + cause.getMessage());
+              return querySrv(name, untried, end, failures);
+            },
+            scheduler::executeBlocking);
   }
 
   private static String name(InetSocketAddress server) {
@@ -161,12 +180,8 @@ public final class DnsClient implements AutoCloseable {
     return "DNS server " + host + " port " + server.getPort();
   }
 
-  private List<SrvRecord> srvRecords(InetSocketAddress server, String name, long nanos)
-      throws UnknownHostException, DnsException {
-    AddressedEnvelope<DnsResponse, InetSocketAddress> envelope =
-        await(
-            resolver -> resolver.query(server, new DefaultDnsQuestion(name, DnsRecordType.SRV)),
-            nanos);
+  private static List<SrvRecord> readAndRelease(
+      AddressedEnvelope<DnsResponse, InetSocketAddress> envelope) {
     try {
       DnsResponse response = envelope.content();
       if (response.code().equals(DnsResponseCode.NXDOMAIN)) {
@@ -175,7 +190,7 @@ public final class DnsClient implements AutoCloseable {
       if (!response.code().equals(DnsResponseCode.NOERROR)) {
         throw new DnsException("answered " + response.code());
       }
-      return srvRecords(response);
+      return read(response);
     } catch (IndexOutOfBoundsException | CorruptedFrameException e) {
       throw new DnsException("sent a record that cannot be read: " + e.getMessage());
     } finally {
@@ -183,7 +198,7 @@ public final class DnsClient implements AutoCloseable {
     }
   }
 
-  private static List<SrvRecord> srvRecords(DnsResponse response) {
+  private static List<SrvRecord> read(DnsResponse response) {
     List<SrvRecord> records = new ArrayList<>();
     for (int i = 0; i < response.count(DnsSection.ANSWER); i++) {
       if (response.recordAt(DnsSection.ANSWER, i) instanceof DnsRawRecord record
@@ -211,73 +226,64 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Starts a query and waits for its result. Blocks the calling thread, which is never an I/O
-   * thread.
-   */
-  private <T> T await(Function<DnsNameResolver, Future<T>> question, long nanos)
-      throws UnknownHostException, DnsException {
-    Future<T> answer = startQuery(question);
-    try {
-      if (!answer.await(nanos, TimeUnit.NANOSECONDS) && answer.cancel(false)) {
-        throw new DnsException(NO_RESPONSE);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      answer.cancel(false);
-      throw new DnsException("could not be queried: the thread was interrupted");
-    } finally {
-      pendingQueries.remove(answer);
-    }
-    if (answer.isCancelled()) {
-      throw new DnsException(CLOSED);
-    }
-    Throwable cause = answer.cause();
-    if (cause == null) {
-      return answer.getNow();
-    }
-    if (cause instanceof UnknownHostException unknown) {
-      throw unknown;
-    }
-    throw new DnsException(
-        cause instanceof DnsNameResolverTimeoutException
-            ? NO_RESPONSE
-            : "could not be queried: " + cause.getMessage());
-  }
-
-  /**
    * Starts a query unless the client is closed. Synchronized, so that {@link #close} cancels every
-   * query that was started.
+   * query that was started. May block while it starts Netty's resolver.
+   *
+   * @return a future that fails with an {@link UnknownHostException} or a {@link DnsException}
    */
-  private synchronized <T> Future<T> startQuery(Function<DnsNameResolver, Future<T>> question)
-      throws DnsException {
+  private synchronized <T> CompletableFuture<T> query(
+      Function<DnsNameResolver, Future<T>> question, long timeout) {
     if (isClosed) {
-      throw new DnsException(CLOSED);
+      return CompletableFuture.failedFuture(new DnsException(CLOSED));
     }
     if (loops == null) {
       loops = EventLoops.one("rondo-dns", loader);
     }
+    var result = new CompletableFuture<T>();
     Future<T> answer = question.apply(recentResolver(loops));
     pendingQueries.add(answer);
-    return answer;
+    var unused = answer.addListener(done -> queryEnded(answer, result));
+    scheduler.unlessDone(
+        result,
+        timeout,
+        () -> {
+          result.completeExceptionally(new DnsException(NO_RESPONSE));
+          pendingQueries.remove(answer); // the listener does not run if the DNS thread has died
+          answer.cancel(false);
+        });
+    return result;
   }
 
-  /**
-   * Returns the current resolver, after replacing it if it is older than {@link #MAX_RESOLVER_AGE}.
-   * Each new resolver sends from a new random port, which makes responses harder to forge. A new
-   * resolver for every query would be too expensive, because Netty draws 16,384 secure random
-   * numbers for each resolver.
-   */
+  private <T> void queryEnded(Future<T> answer, CompletableFuture<T> result) {
+    pendingQueries.remove(answer);
+    Throwable cause = answer.cause();
+    if (cause == null) {
+      if (!result.complete(answer.getNow())) {
+        ReferenceCountUtil.release(answer.getNow());
+      }
+    } else if (cause instanceof UnknownHostException) {
+      result.completeExceptionally(cause);
+    } else if (cause instanceof DnsNameResolverTimeoutException) {
+      result.completeExceptionally(new DnsException(NO_RESPONSE));
+    } else {
+      String reason = answer.isCancelled() ? CLOSED : "could not be queried: " + cause.getMessage();
+      result.completeExceptionally(new DnsException(reason));
+    }
+  }
+
+  /** Returns the current resolver, after replacing it if its source port has been used too long. */
   private DnsNameResolver recentResolver(EventLoopGroup loops) {
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     DnsNameResolver old = resolver;
-    if (old != null && now - resolverMadeAt < MAX_RESOLVER_AGE.toNanos()) {
+    if (old != null && now - resolverMadeAt < ConnectLimits.DNS_PORT_LIFETIME) {
       return old;
     }
     DnsNameResolver made = newResolver(loops);
     resolver = made;
     resolverMadeAt = now;
     if (old != null) { // close it later, so that its running queries can finish
-      var unused = loops.schedule(old::close, MAX_DURATION.toNanos(), TimeUnit.NANOSECONDS);
+      var unused =
+          loops.schedule(old::close, ConnectLimits.DNS_LOOKUP_TIMEOUT, TimeUnit.NANOSECONDS);
     }
     return made;
   }
@@ -292,7 +298,7 @@ public final class DnsClient implements AutoCloseable {
             .channelType(NioDatagramChannel.class)
             .socketChannelType(NioSocketChannel.class) // for responses that are too large for UDP
             .nameServerProvider(servers)
-            .queryTimeoutMillis(QUERY_TIMEOUT.toMillis())
+            .queryTimeoutMillis(TimeUnit.NANOSECONDS.toMillis(ConnectLimits.DNS_QUERY_TIMEOUT))
             .hostsFileEntriesResolver((name, types) -> null) // HostLookup reads the hosts file
             .dnsQueryLifecycleObserverFactory(question -> errorResponses)
             .resolveCache(cache)
@@ -327,7 +333,10 @@ public final class DnsClient implements AutoCloseable {
    */
   private void awaitSockets() {
     for (int task = 0; task < 2 && loops != null; task++) {
-      var unused = loops.submit(() -> {}).awaitUninterruptibly(1, TimeUnit.SECONDS);
+      var unused =
+          loops
+              .submit(() -> {})
+              .awaitUninterruptibly(ConnectLimits.DNS_CLOSE_WAIT, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -337,7 +346,8 @@ public final class DnsClient implements AutoCloseable {
    */
   private static final class SharedCache extends DefaultDnsCache {
     SharedCache() {
-      super(0, MAX_TTL_SECONDS, 0); // failures are cached by FailedLookups instead
+      // FailedLookups caches the failures instead.
+      super(0, (int) TimeUnit.NANOSECONDS.toSeconds(ConnectLimits.DNS_MAX_TTL), 0);
     }
 
     @Override

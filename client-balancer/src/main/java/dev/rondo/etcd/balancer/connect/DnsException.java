@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.connect;
 
-/** Thrown if a DNS query has failed. */
-public final class DnsException extends Exception {
+/** The failure of a DNS query. */
+public final class DnsException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public DnsException(String message) {

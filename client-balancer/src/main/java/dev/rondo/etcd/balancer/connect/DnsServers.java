@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * a UDP datagram may be lost.
  *
  * @param configured the servers that the application has set; empty to use the operating system's
- *     servers. Each query gets those servers from Netty, which caches them for 5 minutes.
+ *     servers. Each query gets those servers from Netty, which caches them for some minutes.
  */
 record DnsServers(List<InetSocketAddress> configured) implements DnsServerAddressStreamProvider {
 

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.connect.ConnectAttempt.ConnectGoal;
+import dev.rondo.etcd.balancer.connect.ConnectPlan.Goal;
 import dev.rondo.etcd.balancer.connect.ConnectorPhase.BackingOff;
 import dev.rondo.etcd.balancer.connect.ConnectorPhase.Connecting;
 import dev.rondo.etcd.balancer.connect.ConnectorPhase.Outdated;
@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.runtime.Backoff;
@@ -32,35 +33,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps one endpoint connected, by deciding when to start a {@link ConnectAttempt}. A successful
- * attempt provides the first connection of the endpoint's {@link EndpointPool}, or replaces all of
- * the pool's connections after the TLS credentials have changed.
+ * Keeps one endpoint connected, by deciding when to start a {@link ConnectionRace}. A successful
+ * race provides the first connection of the endpoint's {@link EndpointPool}, or replaces all of the
+ * pool's connections after the TLS credentials have changed.
  *
- * <p>When the endpoint's last member disconnects or becomes unresponsive, the next attempt starts
- * immediately. When an attempt fails, the next one starts after a {@linkplain #MAX_BACKOFF
- * backoff}.
+ * <p>When the endpoint's last member disconnects or becomes unresponsive, the next race starts
+ * immediately. When a race fails, the next one starts after a backoff, which is longer if the
+ * member is not urgently needed; see {@link ReconnectBackoff}.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus}.
  */
 public final class EndpointConnector
-    implements ConnectAttempt.Owner, EndpointPool.PoolListener, ClusterAdmission.Connector {
+    implements ConnectionRace.Owner, EndpointPool.PoolListener, ClusterAdmission.Connector {
   private static final Logger log = ConnectionLog.get();
-
-  /**
-   * The maximum backoff between connection attempts to a member that the client needs. At this
-   * backoff, the client makes at most three attempts per second. gRPC's own backoff of 1 s to 2 min
-   * would take too long to notice that a cluster is available again.
-   *
-   * <p>The backoff may be longer for a member that is not urgently needed; see {@link
-   * ReconnectBackoff}.
-   */
-  static final Duration MAX_BACKOFF = Duration.ofMillis(500);
-
-  /**
-   * The delay before the next attempt, after connecting with new TLS credentials has failed. It can
-   * be long because the old connection still works.
-   */
-  private static final Duration REPLACEMENT_RETRY_DELAY = Duration.ofSeconds(5);
 
   private static final Status REPLACED =
       Status.UNAVAILABLE.withDescription("the connection was replaced by one with new credentials");
@@ -73,19 +58,18 @@ public final class EndpointConnector
   private final EndpointPool pool;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
-  private final KnownHost host;
   private final Consumer<LookupResult> onLookupResult;
 
   private ConnectorPhase phase = Resting.NEW;
-  private @Nullable ConnectFailure lastFailure; // cleared when an attempt succeeds
-  // Like lastFailure, but ignores attempts that have failed before their lookup had a result.
+  private @Nullable ConnectFailure lastFailure; // cleared when a race succeeds
+  // Like lastFailure, but ignores races that have failed before their lookup had a result.
   private @Nullable ConnectFailure conclusiveFailure;
-  // True if the last attempt has failed before its lookup had a result.
+  // True if the last race has failed before its lookup had a result.
   private boolean awaitsLookup;
   // A failed handshake is retried with the JDK's TLS implementation only once for each bundle.
   private @Nullable CredentialBundle retriedWithJdk;
   private long connectedUntil; // the time of the last disconnect, or else of the creation
-  private boolean hasUsedQuickSpares; // cleared when an attempt succeeds
+  private boolean hasUsedQuickSpares; // cleared when a race succeeds
   private volatile ConnectorStatus connectorStatus;
 
   public EndpointConnector(Endpoint endpoint, BalancerContext context) {
@@ -95,8 +79,8 @@ public final class EndpointConnector
     this.context = context;
     this.pool = new EndpointPool(endpoint, context, this);
     this.schemeProbe =
-        new SchemeProbe(endpoint, channel.hosts(), scheduler, channel.blockingExecutor());
-    this.backoff = new Backoff(scheduler, MAX_BACKOFF);
+        new SchemeProbe(endpoint, pool.host(), scheduler, channel.blockingExecutor());
+    this.backoff = new Backoff(scheduler, Duration.ofNanos(ConnectLimits.MAX_BACKOFF));
     this.connectedUntil = scheduler.nanoTime();
     this.connectorStatus =
         new ConnectorStatus(
@@ -107,9 +91,8 @@ public final class EndpointConnector
             Optional.empty(),
             List.of(),
             Optional.empty());
-    this.host = channel.host(endpoint);
     this.onLookupResult = result -> context.synchronization().execute(() -> lookupEnded(result));
-    host.addUser(onLookupResult);
+    pool.host().addUser(onLookupResult);
   }
 
   @Override
@@ -118,32 +101,28 @@ public final class EndpointConnector
   }
 
   public ConnectorStatus connectorStatus() {
-    return host.problem().map(this::statusWith).orElse(connectorStatus);
+    return pool.host().problem().map(this::statusWith).orElse(connectorStatus);
   }
 
   private ConnectorStatus statusWith(String dnsProblem) {
-    boolean fallsBack = context.mayUseLastKnownAddresses() && !host.addresses().isEmpty();
+    boolean fallsBack = context.mayUseLastKnownAddresses() && !pool.host().addresses().isEmpty();
     return connectorStatus.withDnsProblem(
         fallsBack ? dnsProblem + ", so the client uses the last known addresses" : dnsProblem);
   }
 
   /**
    * Handles the result of any lookup of the host. If the endpoint has to connect because of that
-   * result, the new attempt uses it. With a new lookup, an attempt would only fall back again if
-   * DNS is always slow.
+   * result, the new race uses it. With a new lookup, the race would only fall back to the last
+   * known addresses again if DNS is always slow.
    */
   private void lookupEnded(LookupResult result) {
-    boolean wasConnected = isConnected();
-    if (result.isAnswer()) {
-      pool.answerReceived(result.addresses());
-    }
-    boolean isAwaited = awaitsLookup && phase instanceof BackingOff;
-    if (isAwaited) {
+    pool.lookupEnded(result);
+    if (awaitsLookup && phase instanceof BackingOff) {
       connect();
     }
-    ConnectAttempt attempt = phase.attempt();
-    if (attempt != null && (isAwaited || (wasConnected && !isConnected()))) {
-      attempt.useLookupResult(result);
+    ConnectionRace race = phase.race();
+    if (race != null) {
+      race.lookupEnded(result);
     }
   }
 
@@ -163,8 +142,8 @@ public final class EndpointConnector
   }
 
   /**
-   * Returns whether the last attempt has failed because of a misconfiguration, which waiting will
-   * not fix. For a drop-in connection, an unknown host does not count as a misconfiguration.
+   * Returns whether the last race has failed because of a misconfiguration, which waiting will not
+   * fix. For a drop-in connection, an unknown host does not count as a misconfiguration.
    */
   public boolean isMisconfigured() {
     boolean waitsForHosts = context.channel().settings().dropIn() != null;
@@ -196,21 +175,22 @@ public final class EndpointConnector
   }
 
   /**
-   * Reconnects immediately if the backoff has already lasted longer than {@link #MAX_BACKOFF}.
-   * Called when a call needs a specific member or endpoint that is not connected.
+   * Reconnects immediately if the backoff has already lasted longer than {@link
+   * ConnectLimits#MAX_BACKOFF}. Called when a call needs a specific member or endpoint that is not
+   * connected.
    */
   public void retryIfOverdue() {
     if (phase instanceof BackingOff waiting
-        && scheduler.since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
+        && scheduler.since(waiting.pause().start()).toNanos() > ConnectLimits.MAX_BACKOFF) {
       connect();
       context.onChange().run();
     }
   }
 
   /**
-   * Starts a connection attempt with the current TLS credentials, and cancels any attempt in
-   * flight. If the new attempt succeeds, its connection replaces all of the endpoint's connections.
-   * {@code MemberSearch} then finds the other members behind the endpoint again.
+   * Starts a race with the current TLS credentials, and cancels any race in flight. If the new race
+   * succeeds, its connection replaces all of the endpoint's connections. {@code MemberSearch} then
+   * finds the other members behind the endpoint again.
    *
    * @param then runs once the replacement has succeeded or failed, or right away if the endpoint is
    *     not connected
@@ -221,39 +201,37 @@ public final class EndpointConnector
     }
     if (phase != Resting.CLOSED) {
       stopTrying(REPLACED);
-      ConnectAttempt attempt = newAttempt();
-      enter(isConnected() ? new Replacing(attempt, then) : new Connecting(attempt));
-      attempt.start();
+      ConnectionRace race = newRace();
+      enter(isConnected() ? new Replacing(race, then) : new Connecting(race));
+      race.run();
     }
   }
 
   /**
-   * Creates the next attempt. It may open parallel connections to an unresponsive address if that
-   * address may lead to several members. If the previous attempt has timed out, the members may all
-   * be overloaded, so only one more attempt in this outage gets a few spare connections.
+   * Creates the next race. It may repeat an unresponsive address if that address may lead to
+   * several members. If the previous race has timed out, the members may all be overloaded, so only
+   * one more race in this outage gets a few spare tries.
    */
-  private ConnectAttempt newAttempt() {
+  private ConnectionRace newRace() {
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
     ConnectionSettings settings = context.channel().settings();
     boolean mayHideMembers = context.search().mayHideMembers();
-    int maxPerAddress = mayHideMembers && !hasHung ? settings.maxConnectionsPerEndpoint() : 1;
-    var attempt = new ConnectAttempt(pool, ConnectGoal.SOLE_CONNECTION, this, maxPerAddress);
+    int triesPerAddress = mayHideMembers && !hasHung ? settings.maxConnectionsPerEndpoint() : 1;
     boolean hasQuickSpares =
         hasHung && !hasUsedQuickSpares && mayHideMembers && pool.addresses().hasOneAddress();
     hasUsedQuickSpares |= hasQuickSpares;
     boolean isTimeoutLong =
         settings.connectTimeout().compareTo(ConnectionSettings.DEFAULT_CONNECT_TIMEOUT) > 0;
-    if (hasQuickSpares || isTimeoutLong) {
-      attempt.useSpares(hasQuickSpares, isTimeoutLong);
-    }
-    return attempt;
+    var terms =
+        new ConnectPlan.Terms(Goal.SOLE_CONNECTION, triesPerAddress, hasQuickSpares, isTimeoutLong);
+    return new ConnectionRace(pool, terms, this);
   }
 
   private void stopTrying(Status why) {
     Timer.stop(phase.retry());
-    ConnectAttempt attempt = phase.attempt();
-    if (attempt != null) {
-      attempt.cancel(why);
+    ConnectionRace race = phase.race();
+    if (race != null) {
+      race.cancel(why);
     }
   }
 
@@ -292,7 +270,7 @@ public final class EndpointConnector
     }
     // While the lookup is pending, the host may still lead anywhere at a new address.
     Optional<LookupResult> lookup =
-        Optional.ofNullable(phase.attempt()).flatMap(ConnectAttempt::lookupResult);
+        Optional.ofNullable(phase.race()).flatMap(ConnectionRace::lookupResult);
     awaitsLookup = lookup.isEmpty();
     if (lookup.isPresent()) {
       conclusiveFailure = reason;
@@ -305,14 +283,13 @@ public final class EndpointConnector
       return;
     }
     disconnected(withScheme(why));
-    // If at least two other members are connected, reconnecting is not urgent. Start with the
+    // If enough other members are connected, reconnecting is not urgent. Start with the
     // longest delay then, because all clients lose a member at the same time and would retry
     // together.
-    boolean canWait = context.members().get().count() > 1;
+    boolean canWait = context.members().get().count() >= ConnectLimits.ENOUGH_MEMBERS;
     Duration delay = canWait ? backoff.longest() : backoff.next();
-    // Do not extend the backoff after a timeout, because such an attempt already takes seconds.
-    Duration down =
-        why.kind() == FailureKind.UNRESPONSIVE ? Duration.ZERO : scheduler.since(connectedUntil);
+    // Do not extend the backoff after a timeout, because such a race already takes seconds.
+    long down = why.kind() == FailureKind.UNRESPONSIVE ? 0 : scheduler.nanoTime() - connectedUntil;
     backOff(delay, new ReconnectBackoff(scheduler.nanoTime(), down, context.servingVoters()));
     context.onChange().run();
   }
@@ -322,12 +299,12 @@ public final class EndpointConnector
   }
 
   /**
-   * Extends the backoff by one step, or starts the next attempt. A long backoff consists of short
+   * Extends the backoff by one step, or starts the next race. A long backoff consists of short
    * steps, so that the client reconnects soon if it loses another member in the meantime.
    */
   private void stepEnded(ReconnectBackoff pause) {
     Duration step = backoff.longest();
-    Duration length = scheduler.since(pause.start()).plus(step);
+    long length = scheduler.since(pause.start()).plus(step).toNanos();
     boolean isInUse =
         context.members().get().anyMatch(member -> member.connection().wasUsedSince(pause.start()));
     if (pause.mayLast(length, context.servingVoters(), isInUse)) {
@@ -369,7 +346,8 @@ public final class EndpointConnector
           reason);
     }
     lastFailure = why;
-    enter(new Outdated(context.timers().schedule(this::connect, REPLACEMENT_RETRY_DELAY)));
+    enter(
+        new Outdated(context.timers().schedule(this::connect, ConnectLimits.REPLACEMENT_BACKOFF)));
   }
 
   @Override
@@ -378,31 +356,31 @@ public final class EndpointConnector
   }
 
   /**
-   * Reconnects immediately. If an attempt to replace the connections is already in flight, that
-   * attempt is used instead of a new one.
+   * Reconnects immediately. If a race to replace the connections is already in flight, that race is
+   * used instead of a new one.
    */
   @Override
   public void onLastMemberLost(@Nullable MemberReport report, ConnectFailure why) {
-    ConnectAttempt started = phase.attempt();
-    ConnectAttempt attempt = started == null ? newAttempt() : started;
+    ConnectionRace started = phase.race();
+    ConnectionRace race = started == null ? newRace() : started;
     Timer.stop(phase.retry());
     connectedUntil = scheduler.nanoTime();
     conclusiveFailure = why;
     disconnected(why);
-    enter(new Connecting(attempt));
+    enter(new Connecting(race));
     context.leaders().memberDisconnected(report);
     // Publish the change before the pool evicts the call attempts, so that their retries go to
     // other endpoints.
     context.onChange().run();
     if (started == null) {
-      attempt.start();
+      race.run();
     }
   }
 
   /**
-   * Records a lost connection or a failed attempt, and publishes a {@code Disconnected} event. A
-   * failed attempt causes an event only if its error code differs from the previous failure's code.
-   * Descriptions are not compared, because they may alternate between attempts.
+   * Records a lost connection or a failed race, and publishes a {@code Disconnected} event. A
+   * failed race causes an event only if its error code differs from the previous failure's code.
+   * Descriptions are not compared, because they may alternate between races.
    */
   private void disconnected(ConnectFailure why) {
     EndpointFailure now = why.describe(endpoint);
@@ -423,7 +401,7 @@ public final class EndpointConnector
    * but streams are evicted.
    */
   public void close() {
-    host.removeUser(onLookupResult);
+    pool.host().removeUser(onLookupResult);
     stopTrying(REMOVED);
     List<ConnectedMember> last = pool.clear(REMOVED);
     leavePhase();
@@ -467,9 +445,9 @@ public final class EndpointConnector
   }
 
   /**
-   * Returns whether the endpoint should still be reported as connecting although its last attempt
-   * has timed out. This applies only to a drop-in connection, until the endpoint has been
-   * disconnected for {@link DropInSettings#patience}.
+   * Returns whether the endpoint should still be reported as connecting although its last race has
+   * timed out. This applies only to a drop-in connection, until the endpoint has been disconnected
+   * for {@link DropInSettings#patience}.
    */
   private boolean isStillAwaited() {
     DropInSettings dropIn = context.channel().settings().dropIn();

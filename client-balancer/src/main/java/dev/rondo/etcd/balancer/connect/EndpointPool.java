@@ -1,9 +1,10 @@
 package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.connect.ConnectAttempt.ConnectGoal;
+import dev.rondo.etcd.balancer.connect.ConnectPlan.Goal;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.runtime.GrowingTimeout;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,10 +37,8 @@ import org.slf4j.Logger;
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #members}.
  */
-public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Owner {
+public final class EndpointPool implements ConnectedMember.Owner {
   private static final Logger log = ConnectionLog.get();
-
-  private static final long REPEAT_WINDOW = Duration.ofSeconds(10).toNanos();
 
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription(
@@ -70,8 +70,10 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
   private final BalancerContext context;
   private final GrowingTimeout connectTimeout;
   private final AddressRotation addresses = new AddressRotation();
-  private final ProvisionalMembers provisional = new ProvisionalMembers();
-  private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
+  private final KnownHost host;
+  // The addresses of the provisional members; see markProvisional()
+  private final Map<ConnectedMember, SocketAddress> provisional = new LinkedHashMap<>();
+  private final List<SearchRace> searches = new ArrayList<>(); // in flight
   private final List<EndpointConnection> abandoned = new ArrayList<>(); // may still be open
   private final Set<Long> everReachedMembers = new HashSet<>();
   private final Map<Long, ConnectFailure> losses = new HashMap<>(); // by member ID; see lossOf()
@@ -86,8 +88,10 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     this.endpoint = endpoint;
     this.listener = listener;
     this.context = context;
+    this.host = context.channel().host(endpoint);
     Duration configured = context.channel().settings().connectTimeout();
-    this.connectTimeout = new GrowingTimeout(configured, configured.multipliedBy(4));
+    this.connectTimeout =
+        new GrowingTimeout(configured, configured.multipliedBy(ConnectLimits.MAX_TIMEOUT_GROWTH));
   }
 
   public List<ConnectedMember> members() {
@@ -110,8 +114,8 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     return Optional.ofNullable(searchFailure);
   }
 
-  @Override
-  public boolean hasFailedTry() {
+  /** Returns whether a try of the search has failed since a member was last found here. */
+  boolean hasFailedTry() {
     return searchFailure != null;
   }
 
@@ -127,14 +131,17 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     return members.stream().filter(member -> member.connection() == connection).findFirst();
   }
 
+  KnownHost host() {
+    return host;
+  }
+
   AddressRotation addresses() {
     return addresses;
   }
 
   /**
-   * Returns the timeout for the next connection attempt. It doubles, up to four times the
-   * configured value, while the server completes the handshake but does not identify itself in
-   * time.
+   * Returns the timeout for the next try. It grows while the server completes the handshake but
+   * does not identify itself in time.
    */
   GrowingTimeout connectTimeout() {
     return connectTimeout;
@@ -155,35 +162,45 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     members = Stream.concat(members.stream(), Stream.of(member)).toList();
   }
 
-  /** Records that a connection was made at a last known address, if the pool has accepted it. */
+  /**
+   * Records that a connection was made at a last known address, if the pool has accepted it. The
+   * host name may have been pointed elsewhere while the old server keeps running, so the member is
+   * <em>provisional</em>: the next answer from DNS decides whether its connection is kept.
+   */
   void markProvisional(EndpointConnection connection, SocketAddress address) {
     ConnectedMember member = memberOf(connection).orElse(null);
     if (member != null) {
-      provisional.add(member, address);
-      context.channel().host(endpoint).refresh(); // an answer may have ended the retries already
+      provisional.put(member, address);
+      host.refresh(); // an answer may have ended the retries already
     }
   }
 
-  /** Returns the members that are not {@linkplain ProvisionalMembers provisional}. */
+  /** Returns the members that are not {@linkplain #markProvisional provisional}. */
   List<ConnectedMember> confirmedMembers() {
-    return members.stream().filter(member -> !provisional.contains(member)).toList();
+    return members.stream().filter(member -> !provisional.containsKey(member)).toList();
+  }
+
+  /** Handles the result of any lookup of the host. */
+  void lookupEnded(LookupResult result) {
+    List.copyOf(searches).forEach(search -> search.race.lookupEnded(result));
+    if (result.isAnswer() && !provisional.isEmpty()) {
+      decideProvisional(result.addresses());
+    }
   }
 
   /**
    * Confirms the provisional members whose address an answer from DNS lists, and disconnects the
    * other provisional members. Calls in flight may complete on their connections.
    */
-  void answerReceived(List<SocketAddress> answer) {
-    if (provisional.isEmpty()) {
-      return;
-    }
+  private void decideProvisional(List<SocketAddress> answer) {
     addresses.update(answer);
-    ProvisionalMembers.Decision decision = provisional.decide(answer);
-    for (ConnectedMember member : decision.withdrawn()) {
-      disconnect(member.connection(), ConnectFailure.of(WITHDRAWN));
-    }
-    decision.withdrawn().forEach(member -> member.connection().retire(WITHDRAWN));
-    for (ConnectedMember member : decision.confirmed()) {
+    List<ConnectedMember> confirmed = new ArrayList<>();
+    List<ConnectedMember> withdrawn = new ArrayList<>();
+    provisional.forEach((member, at) -> (answer.contains(at) ? confirmed : withdrawn).add(member));
+    provisional.clear();
+    withdrawn.forEach(member -> disconnect(member.connection(), ConnectFailure.of(WITHDRAWN)));
+    withdrawn.forEach(member -> member.connection().retire(WITHDRAWN));
+    for (ConnectedMember member : confirmed) {
       MemberReport report = member.report();
       if (report != null) { // the member now counts as evidence of where the endpoint leads
         context.admission().check(endpoint, report, /* isAlone= */ false, admitted -> {});
@@ -232,7 +249,8 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     if (memberOf(connection).isPresent()) {
       context.admission().mayLeadToSeveralClusters(endpoint);
       long now = context.timers().scheduler().nanoTime();
-      boolean isRepeated = otherClusterAt != null && now - otherClusterAt < REPEAT_WINDOW;
+      boolean isRepeated =
+          otherClusterAt != null && now - otherClusterAt < ConnectLimits.OTHER_CLUSTER_WINDOW;
       otherClusterAt = now;
       if (isRepeated && members.size() == 1 && !connection.leadsOnlyToOtherCluster()) {
         onL7LoadBalancerDetected(connection);
@@ -313,7 +331,7 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
 
   @Override
   public void reportReceived(ConnectedMember member, MemberReport report) {
-    if (provisional.contains(member) && report.clusterId() != 0) {
+    if (provisional.containsKey(member) && report.clusterId() != 0) {
       checked(member, report, context.admission().checkAtLastKnownAddress(report));
     } else if (members.contains(member)) {
       boolean isAlone = members.size() == 1;
@@ -357,29 +375,23 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
   /** Removes these members. The caller must close their connections. */
   private void remove(List<ConnectedMember> gone) {
     members = members.stream().filter(member -> !gone.contains(member)).toList();
-    provisional.removeAll(gone);
+    gone.forEach(provisional::remove);
   }
 
-  /** Cancels all attempts to find additional members. */
+  /** Cancels all races that look for additional members. */
   private void stopLooking(Status why) {
-    for (FurtherAttempt further : List.copyOf(attempts)) {
-      further.attempt.cancel(why);
-      further.ended();
+    for (SearchRace search : List.copyOf(searches)) {
+      search.race.cancel(why);
+      search.ended();
     }
   }
 
-  @Override
   public Endpoint endpoint() {
     return endpoint;
   }
 
-  @Override
-  public List<ConnectedMember> connections() {
-    return members;
-  }
-
-  @Override
-  public Set<Long> everReachedMembers() {
+  /** Returns the IDs of all members that the client has ever reached through this endpoint. */
+  Set<Long> everReachedMembers() {
     return Collections.unmodifiableSet(everReachedMembers);
   }
 
@@ -387,40 +399,38 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     connectTime = took;
   }
 
-  @Override
-  public Duration connectTime() {
+  /** Returns how long it took to establish the latest connection. */
+  Duration connectTime() {
     return connectTime;
   }
 
-  @Override
-  public boolean hasUntriedAddress() {
+  /** Returns whether the latest lookup has returned an address that has never been tried. */
+  boolean hasUntriedAddress() {
     return addresses.hasUntried();
   }
 
-  @Override
-  public void tryAnother(boolean isForNewAddress, Runnable then) {
-    tryAnother(isForNewAddress ? ConnectGoal.NEW_ADDRESS : ConnectGoal.FURTHER_MEMBER, then);
+  /**
+   * Opens one more connection, and keeps it if it leads to a member that is not connected yet.
+   *
+   * @param then runs after the connection has been kept, has been closed, or has failed
+   */
+  void tryAnother(Goal goal, Runnable then) {
+    SearchRace search = new SearchRace(goal, then);
+    searches.add(search);
+    search.race.run();
   }
 
-  private void tryAnother(ConnectGoal goal, Runnable then) {
-    FurtherAttempt further = new FurtherAttempt(goal, then);
-    attempts.add(further);
-    further.attempt.start();
-  }
-
-  /** An attempt to find an additional member behind the endpoint, at one of its addresses. */
-  private final class FurtherAttempt implements ConnectAttempt.Owner {
-    private final ConnectAttempt attempt;
+  /** A race that looks for an additional member behind the endpoint, at one of its addresses. */
+  private final class SearchRace implements ConnectionRace.Owner {
+    private final ConnectionRace race;
     private final Runnable then;
-    private final boolean hasFallback; // whether another address is tried if this attempt fails
+    private final boolean hasFallback; // whether another address is tried if this race fails
 
-    FurtherAttempt(ConnectGoal goal, Runnable then) {
-      this.attempt = new ConnectAttempt(EndpointPool.this, goal, this, 1);
+    SearchRace(Goal goal, Runnable then) {
+      this.race = new ConnectionRace(EndpointPool.this, ConnectPlan.Terms.ofSearch(goal), this);
       this.then = then;
       this.hasFallback =
-          goal == ConnectGoal.FURTHER_MEMBER
-              && !addresses.hasOneAddress()
-              && !addresses.hasUntried();
+          goal == Goal.FURTHER_MEMBER && !addresses.hasOneAddress() && !addresses.hasUntried();
     }
 
     @Override
@@ -443,12 +453,12 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     @Override
     public void failed(ConnectFailure why) {
       if (hasFallback) {
-        attempts.remove(this);
-        tryAnother(ConnectGoal.NEXT_ADDRESS, then);
+        searches.remove(this);
+        tryAnother(Goal.NEXT_ADDRESS, then);
       } else {
         ended();
       }
-      if (!why.equals(ConnectAttempt.NOTHING_TO_TRY)) {
+      if (!why.equals(ConnectPlan.NOTHING_TO_TRY)) {
         searchFailure = why;
       }
       EndpointFailure failure = why.describe(endpoint());
@@ -461,7 +471,7 @@ public final class EndpointPool implements SearchedEndpoint, ConnectedMember.Own
     }
 
     void ended() {
-      attempts.remove(this);
+      searches.remove(this);
       context.synchronization().execute(then); // runs after the current task
     }
   }

@@ -1,29 +1,19 @@
 package dev.rondo.etcd.balancer.connect;
 
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Remembers the hosts that DNS has failed to resolve, so that the client does not send new queries
  * for every connection attempt. Thread-safe.
  *
- * <p>The backoff between two lookups of a host is a twentieth of the time for which its lookups
- * have been failing, but at least one second and at most ten. This way, the client soon finds a
- * host that has restarted, and sends few queries for a host that is gone permanently.
+ * <p>The backoff between two lookups of a host grows slowly with the time for which its lookups
+ * have been failing; see {@link ConnectLimits#DNS_BACKOFF_DIVISOR}.
  */
 final class FailedLookups {
-  private static final long MIN_BACKOFF = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_BACKOFF = Duration.ofSeconds(10).toNanos();
-  private static final int BACKOFF_DIVISOR = 20;
-
-  /**
-   * How long a failure is remembered after the host's last lookup. A disconnected endpoint looks up
-   * its host more often than this, so an older entry is no longer needed.
-   */
-  private static final long RETENTION = Duration.ofMinutes(1).toNanos();
-
   private final Map<String, FailureSeries> byHost = new ConcurrentHashMap<>();
 
   /**
@@ -35,17 +25,18 @@ final class FailedLookups {
    */
   private record FailureSeries(long first, long last, UnknownHostException reason) {
     long backoff() {
-      return Math.max(MIN_BACKOFF, Math.min(MAX_BACKOFF, (last - first) / BACKOFF_DIVISOR));
+      long share = (last - first) / ConnectLimits.DNS_BACKOFF_DIVISOR;
+      return Math.max(
+          ConnectLimits.DNS_MIN_BACKOFF, Math.min(ConnectLimits.DNS_MAX_BACKOFF, share));
     }
   }
 
-  /** Throws the last failure again if the next lookup of {@code host} is not due yet. */
-  void throwIfBackingOff(String host, long now) throws UnknownHostException {
-    byHost.values().removeIf(series -> now - series.last() > RETENTION);
-    FailureSeries series = byHost.get(host);
-    if (series != null && now - series.last() < series.backoff()) {
-      throw series.reason();
-    }
+  /** Returns the last failure if the next lookup of {@code host} is not due yet. */
+  Optional<UnknownHostException> recentFailure(String host, long now) {
+    byHost.values().removeIf(series -> now - series.last() > ConnectLimits.DNS_FAILURE_RETENTION);
+    return Optional.ofNullable(byHost.get(host))
+        .filter(series -> now - series.last() < series.backoff())
+        .map(FailureSeries::reason);
   }
 
   void add(String host, long start, UnknownHostException reason) {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.connect;
 
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.resolver.HostsFileEntriesProvider;
@@ -16,15 +17,18 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
  * Resolves the host of an endpoint. Tries the hosts file first, then DNS, and finally the JDK's
  * resolver, which also uses the operating system's other name services.
  *
- * <p>The JDK's resolver comes last because it caches addresses for 30 seconds, and a host may have
- * moved in that time. This class reads the hosts file again for each lookup, and {@link DnsClient}
- * caches addresses for only a second.
+ * <p>The JDK's resolver comes last because its cache may keep the address of a host that has moved.
+ * This class reads the hosts file again for each lookup, and {@link DnsClient} caches addresses
+ * only briefly.
  */
 public final class HostLookup {
   private final DnsClient dns;
@@ -33,18 +37,15 @@ public final class HostLookup {
     this.dns = dns;
   }
 
-  /**
-   * Returns whether resolving this endpoint may block, which is the case if it has a host name
-   * rather than an IP address or a socket file.
-   */
-  public static boolean mayBlock(Endpoint endpoint) {
+  /** Returns whether the endpoint has a host name rather than an IP address or a socket file. */
+  public static boolean hasHostName(Endpoint endpoint) {
     return !endpoint.scheme().isSocketFile()
         && !NetUtil.isValidIpV4Address(endpoint.host())
         && !NetUtil.isValidIpV6Address(endpoint.host());
   }
 
   /** Returns whether a lookup failed because DNS says that the name does not exist. */
-  public static boolean isNoSuchName(Throwable failure) {
+  static boolean isNoSuchName(Throwable failure) {
     return Stream.of(failure.getSuppressed())
         .anyMatch(
             dns ->
@@ -71,20 +72,33 @@ public final class HostLookup {
   }
 
   /** Makes the next lookup of the endpoint's host ask DNS, even if a lookup has just failed. */
-  public void forgetFailure(Endpoint endpoint) {
+  void forgetFailure(Endpoint endpoint) {
     dns.forgetFailure(endpoint.host());
   }
 
-  /** Returns at least one address, in the order in which they should be tried. */
-  public List<SocketAddress> addresses(Endpoint endpoint) throws UnknownHostException {
+  /**
+   * Starts a lookup without blocking.
+   *
+   * @param blocking runs the steps that block. For a host name, the future also completes there,
+   *     because the first connection may take long to load its classes, and must not hold up the
+   *     DNS thread meanwhile.
+   * @return a future of at least one address, in the order in which they should be tried
+   */
+  CompletableFuture<List<SocketAddress>> addresses(Endpoint endpoint, Executor blocking) {
     if (endpoint.scheme().isSocketFile()) {
-      return List.of(UnixDomainSocketAddress.of(endpoint.host()));
+      return CompletableFuture.completedFuture(
+          List.of(UnixDomainSocketAddress.of(endpoint.host())));
     }
-    List<InetAddress> found =
-        mayBlock(endpoint) ? addresses(endpoint.host()) : List.of(literal(endpoint.host()));
-    return found.stream()
-        .<SocketAddress>map(address -> new InetSocketAddress(address, endpoint.port()))
-        .toList();
+    var host = CompletableFuture.completedFuture(endpoint.host());
+    CompletableFuture<List<InetAddress>> found =
+        hasHostName(endpoint)
+            ? host.thenComposeAsync(name -> resolve(name, blocking), blocking)
+            : host.thenApply(text -> List.of(literal(text)));
+    return found.thenApply(
+        all ->
+            all.stream()
+                .<SocketAddress>map(address -> new InetSocketAddress(address, endpoint.port()))
+                .toList());
   }
 
   /**
@@ -92,10 +106,14 @@ public final class HostLookup {
    * percent sign, or a plain "%". This makes "%251" ambiguous: it is read as interface 251 if that
    * interface exists, and as interface 1 otherwise.
    */
-  private static InetAddress literal(String host) throws UnknownHostException {
+  private static InetAddress literal(String host) {
     String zone = host.substring(host.indexOf('%') + 1);
     boolean isEscaped = host.contains("%25") && !zone.equals("25") && !isInterface(zone);
-    return InetAddress.getByName(isEscaped ? host.replace("%25", "%") : host);
+    try {
+      return InetAddress.getByName(isEscaped ? host.replace("%25", "%") : host);
+    } catch (UnknownHostException e) {
+      throw new CompletionException(e);
+    }
   }
 
   private static boolean isInterface(String zone) {
@@ -109,16 +127,14 @@ public final class HostLookup {
     }
   }
 
-  private List<InetAddress> addresses(String host) throws UnknownHostException {
+  private CompletableFuture<List<InetAddress>> resolve(String host, Executor blocking) {
     List<InetAddress> listed = inHostsFile(host);
     if (!listed.isEmpty()) {
-      return listed;
+      return CompletableFuture.completedFuture(listed);
     }
-    try {
-      return dns.addresses(host);
-    } catch (UnknownHostException e) {
-      return resolveWithJdk(host, e);
-    }
+    return dns.addresses(host)
+        .handleAsync(
+            (found, failure) -> failure == null ? found : resolveWithJdk(host, failure), blocking);
   }
 
   private static List<InetAddress> inHostsFile(String host) {
@@ -129,13 +145,12 @@ public final class HostLookup {
     return addresses;
   }
 
-  private static List<InetAddress> resolveWithJdk(String host, UnknownHostException before)
-      throws UnknownHostException {
+  private static List<InetAddress> resolveWithJdk(String host, Throwable dnsFailure) {
     try {
       return List.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException e) {
-      e.addSuppressed(before);
-      throw e;
+      e.addSuppressed(CompletionExceptions.unwrapped(dnsFailure));
+      throw new CompletionException(e);
     }
   }
 }

@@ -1,65 +1,49 @@
 package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.api.DurationText;
+import dev.rondo.etcd.api.internal.CompletionExceptions;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the host of one endpoint, remembers its last known addresses, and records whether DNS is
- * failing for it. All callers share the lookup that is in flight, so a silent DNS server blocks at
+ * failing for it. All callers share the lookup that is in flight, so the JDK's resolver blocks at
  * most one thread for each endpoint. Thread-safe.
  *
  * <p>Each answer replaces the addresses. An empty answer, or the answer that the name does not
  * exist (NXDOMAIN), clears them, because the host has then given up its addresses. Any other
  * failure keeps them.
  */
-public final class KnownHost {
-  /** How long a lookup may be unanswered before DNS is reported as failing. */
-  public static final Duration FAILING_AFTER = Duration.ofSeconds(3);
-
-  /**
-   * The delay before a failed lookup is repeated in the background. Without these lookups, an
-   * endpoint that is connected would never notice the end of the outage.
-   */
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-
-  /** Makes the actual lookups. */
-  public interface Resolver {
-    /** Starts a lookup without blocking, and completes {@code result} with its outcome. */
-    void resolve(Endpoint endpoint, CompletableFuture<List<SocketAddress>> result);
-  }
-
+final class KnownHost {
   private final Endpoint endpoint;
-  private final Resolver resolver;
+  private final ChannelContext channel;
   private final Scheduler scheduler;
   private final DnsOutageLog outages;
   private final List<Consumer<LookupResult>> users = new CopyOnWriteArrayList<>();
 
   // The following fields are guarded by this. The volatile fields may be read without the lock.
-  private final List<CompletableFuture<LookupResult>> waiting = new ArrayList<>();
-  private CompletableFuture<List<SocketAddress>> latest =
-      CompletableFuture.completedFuture(List.of());
-  private long latestStartedAt;
-  private @Nullable Timer timer; // reports a silent lookup, or repeats a failed lookup
+  private @Nullable Lookup inFlight;
+  private @Nullable Timer watchdog; // runs until the latest lookup's result has been delivered
+  private @Nullable Timer retry; // repeats a failed lookup
   private boolean wasResolved;
   private volatile List<SocketAddress> addresses = List.of();
   private volatile @Nullable String problem;
 
-  KnownHost(Endpoint endpoint, Resolver resolver, Scheduler scheduler, DnsOutageLog outages) {
+  KnownHost(Endpoint endpoint, ChannelContext channel, DnsOutageLog outages) {
     this.endpoint = endpoint;
-    this.resolver = resolver;
-    this.scheduler = scheduler;
+    this.channel = channel;
+    this.scheduler = channel.scheduler();
     this.outages = outages;
   }
 
@@ -67,14 +51,14 @@ public final class KnownHost {
    * Marks the host as in use. Problems are recorded, and failed lookups are repeated, only while
    * the host has a user.
    *
-   * @param onResult receives the result of every lookup, on any thread
+   * @param onResult receives the result of every lookup, on any thread, and on rare occasions twice
    */
-  public void addUser(Consumer<LookupResult> onResult) {
+  void addUser(Consumer<LookupResult> onResult) {
     users.add(onResult);
   }
 
   /** Removes a user. The addresses are kept. */
-  public synchronized void removeUser(Consumer<LookupResult> onResult) {
+  synchronized void removeUser(Consumer<LookupResult> onResult) {
     users.remove(onResult);
     if (!isInUse()) {
       problem = null;
@@ -87,95 +71,70 @@ public final class KnownHost {
   }
 
   /** Returns the last known addresses; empty if there are none. */
-  public List<SocketAddress> addresses() {
+  List<SocketAddress> addresses() {
     return addresses;
   }
 
   /** Returns a clause that says that DNS is slow or failing for this host, if that is the case. */
-  public Optional<String> problem() {
+  Optional<String> problem() {
     return Optional.ofNullable(problem);
   }
 
-  /** Returns how long the lookup in flight has been unanswered; zero if there is no such lookup. */
-  public synchronized Duration unansweredFor() {
-    return latest.isDone() ? Duration.ZERO : scheduler.since(latestStartedAt);
+  /** Returns the nanoseconds for which the lookup in flight has been unanswered; 0 for none. */
+  synchronized long unansweredFor() {
+    return inFlight == null ? 0 : scheduler.nanoTime() - inFlight.startedAt;
   }
 
   /** Records that a caller has stopped waiting for the lookup in flight. */
-  public synchronized void reportSlow() {
-    if (problem == null && !latest.isDone()) {
+  synchronized void reportSlow() {
+    if (problem == null && inFlight != null) {
       problem = "DNS is slow for " + endpoint.host();
     }
   }
 
-  /**
-   * Returns the result of the lookup in flight, or of a new lookup. A caller that no longer needs
-   * the result cancels the future, which does not stop the lookup.
-   */
-  public CompletableFuture<LookupResult> lookUp() {
-    var result = new CompletableFuture<LookupResult>();
+  /** Starts a lookup, unless a lookup is in flight. All users receive its result. */
+  void refresh() {
+    Lookup lookup;
     synchronized (this) {
-      waiting.removeIf(CompletableFuture::isDone);
-      waiting.add(result);
-    }
-    refresh();
-    return result;
-  }
-
-  /** Starts a lookup, unless a lookup is in flight. */
-  public void refresh() {
-    var lookup = new CompletableFuture<List<SocketAddress>>();
-    long now = scheduler.nanoTime();
-    var unused =
-        lookup.whenComplete(
-            (found, failure) ->
-                ended(new LookupResult(now, found == null ? List.of() : found, failure)));
-    synchronized (this) {
-      if (!latest.isDone()) {
+      if (inFlight != null) {
         return;
       }
-      latest = lookup;
-      latestStartedAt = now;
+      lookup = new Lookup();
+      Timer.stop(watchdog);
+      Timer.stop(retry);
+      watchdog = lookup.watchdog;
+      inFlight = lookup;
     }
-    try {
-      resolver.resolve(endpoint, lookup);
-    } catch (RuntimeException | Error e) { // an unfinished lookup would prevent all later ones
-      lookup.completeExceptionally(e);
+    lookup.start();
+  }
+
+  /** Records the result of a lookup. Returns false if the watchdog has given up on that lookup. */
+  private synchronized boolean ended(Lookup lookup, LookupResult result) {
+    if (lookup != inFlight) {
+      return false;
     }
-    synchronized (this) {
-      if (!lookup.isDone()) {
-        schedule(FAILING_AFTER, () -> checkSilence(lookup));
-      }
+    if (result.isAnswer()) {
+      answered(result.addresses());
+    } else if (wasResolved || HostLookup.hasHostName(endpoint)) { // not a malformed IP address
+      failed(result.failure());
     }
+    inFlight = null;
+    lookup.result = result;
+    return true;
   }
 
   /** Logs nothing, because the lookup may still succeed, for example in the JDK's resolver. */
-  private synchronized void checkSilence(CompletableFuture<?> lookup) {
-    if (!lookup.isDone()) {
-      failing("no answer within " + DurationText.of(FAILING_AFTER));
+  private synchronized void reportSilent(Lookup lookup) {
+    if (lookup == inFlight) {
+      failing(
+          "no answer within " + DurationText.of(Duration.ofNanos(ConnectLimits.DNS_FAILING_AFTER)));
     }
-  }
-
-  private void ended(LookupResult result) {
-    List<CompletableFuture<LookupResult>> callers;
-    synchronized (this) {
-      waiting.removeIf(CompletableFuture::isDone);
-      callers = List.copyOf(waiting);
-      if (result.isAnswer()) {
-        answered(result.addresses());
-      } else if (wasResolved || HostLookup.mayBlock(endpoint)) { // not a malformed IP address
-        failed(result.failure());
-      }
-    }
-    callers.forEach(caller -> caller.complete(result));
-    users.forEach(user -> user.accept(result));
   }
 
   private void answered(List<SocketAddress> found) {
     wasResolved |= !found.isEmpty();
     addresses = found;
     problem = null;
-    Timer.stop(timer);
     outages.answered(this);
   }
 
@@ -187,7 +146,7 @@ public final class KnownHost {
         outages.failed(this, endpoint.host(), reason);
       }
     }
-    schedule(RETRY_DELAY, this::retry);
+    retry = scheduler.after(ConnectLimits.DNS_RETRY_DELAY, Runnable::run, this::retry);
   }
 
   private void failing(String reason) {
@@ -202,8 +161,77 @@ public final class KnownHost {
     }
   }
 
-  private void schedule(Duration delay, Runnable task) {
-    Timer.stop(timer);
-    timer = scheduler.after(delay, task);
+  /**
+   * One lookup. If the process lacks threads or memory, any step of the lookup may be lost,
+   * including the delivery of the result. A periodic watchdog, which survives a full heap, makes
+   * sure that the users get a result anyway.
+   */
+  private final class Lookup {
+    private final long startedAt = scheduler.nanoTime();
+    private final AtomicInteger runningSteps = new AtomicInteger();
+    private final Timer watchdog =
+        scheduler.every(
+            Duration.ofNanos(ConnectLimits.DNS_FAILING_AFTER), Runnable::run, this::check);
+    private volatile @Nullable LookupResult result;
+    private volatile long nextStepBy = startedAt;
+
+    void start() {
+      try {
+        var unused = channel.lookUp(endpoint, this::runBlocking).whenComplete(this::end);
+      } catch (RuntimeException | Error e) { // an unfinished lookup would prevent all later ones
+        end(null, e);
+      }
+    }
+
+    private void runBlocking(Runnable step) {
+      channel.blockingExecutor().execute(() -> run(step));
+    }
+
+    private void run(Runnable step) {
+      runningSteps.incrementAndGet();
+      try {
+        step.run();
+      } finally { // the step may have sent queries, and the step after them needs a thread again
+        nextStepBy =
+            scheduler.nanoTime()
+                + ConnectLimits.DNS_LOOKUP_TIMEOUT
+                + ConnectLimits.DNS_FAILING_AFTER;
+        runningSteps.decrementAndGet();
+      }
+    }
+
+    private void end(@Nullable List<SocketAddress> found, @Nullable Throwable failure) {
+      Throwable cause = failure == null ? null : CompletionExceptions.unwrapped(failure);
+      var outcome = new LookupResult(startedAt, found == null ? List.of() : found, cause);
+      if (ended(this, outcome)) {
+        deliver(outcome);
+      }
+    }
+
+    private void deliver(LookupResult ended) {
+      users.forEach(user -> user.accept(ended));
+      watchdog.cancel();
+    }
+
+    private void check() {
+      LookupResult undelivered = result;
+      if (undelivered != null) {
+        deliver(undelivered);
+      } else if (isLost()) {
+        end(
+            null,
+            new IllegalStateException(
+                "this process has no thread or no memory to look up the host"));
+      } else {
+        reportSilent(this);
+      }
+    }
+
+    /** A running step is never given up, because the JDK's resolver cannot be interrupted. */
+    private boolean isLost() {
+      return channel.settings().environment() == null // a simulated lookup has no steps
+          && runningSteps.get() == 0
+          && scheduler.nanoTime() - nextStepBy > 0;
+    }
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -11,29 +11,23 @@ import java.util.Map;
  * again during a DNS outage. Thread-safe.
  */
 public final class KnownHosts {
-  /** Limits the entries, because discovery may keep replacing endpoints over the years. */
-  private static final int MAX_HOSTS = 1_000;
-
-  private final Scheduler scheduler;
   private final DnsOutageLog outages;
 
   // Guarded by this. The least recently used entry comes first.
   private final Map<Endpoint, KnownHost> hosts = new LinkedHashMap<>(16, 0.75f, true);
 
-  public KnownHosts(Scheduler scheduler, DnsOutageLog outages) {
-    this.scheduler = scheduler;
+  public KnownHosts(DnsOutageLog outages) {
     this.outages = outages;
   }
 
-  /** Returns the entry for an endpoint. A new entry makes its lookups with {@code resolver}. */
-  public synchronized KnownHost get(Endpoint endpoint, KnownHost.Resolver resolver) {
-    if (hosts.size() >= MAX_HOSTS && !hosts.containsKey(endpoint)) {
+  /** Returns the entry for an endpoint. A new entry makes its lookups with {@code channel}. */
+  synchronized KnownHost get(Endpoint endpoint, ChannelContext channel) {
+    if (hosts.size() >= ConnectLimits.MAX_KNOWN_HOSTS && !hosts.containsKey(endpoint)) {
       hosts.values().stream()
           .filter(host -> !host.isInUse())
           .findFirst()
           .ifPresent(hosts.values()::remove);
     }
-    return hosts.computeIfAbsent(
-        endpoint, absent -> new KnownHost(endpoint, resolver, scheduler, outages));
+    return hosts.computeIfAbsent(endpoint, absent -> new KnownHost(endpoint, channel, outages));
   }
 }

@@ -11,10 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param addresses the addresses of the host; empty if there is a failure
  * @param failure why no address was found, or null if the lookup has succeeded
  */
-public record LookupResult(
-    long startedAt, List<SocketAddress> addresses, @Nullable Throwable failure) {
+record LookupResult(long startedAt, List<SocketAddress> addresses, @Nullable Throwable failure) {
   /** Returns whether DNS has answered, even if only to say that the host has no address. */
-  public boolean isAnswer() {
+  boolean isAnswer() {
     return failure == null || HostLookup.hasNoAddress(failure);
   }
 }

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.connect;
 
+import dev.rondo.etcd.balancer.connect.ConnectPlan.Goal;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.Limits;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.health.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberSearch {
   private final ContextTimers timers;
   private final int maxConnections;
-  private final Supplier<List<? extends SearchedEndpoint>> endpoints;
+  private final Supplier<List<EndpointPool>> endpoints;
   private final LongSupplier leader;
   private final Runnable onChange;
   private final SearchBackoff backoff;
@@ -56,7 +58,7 @@ public final class MemberSearch {
   public MemberSearch(
       ContextTimers timers,
       int maxConnections,
-      Supplier<List<? extends SearchedEndpoint>> endpoints,
+      Supplier<List<EndpointPool>> endpoints,
       LongSupplier leader,
       Runnable onChange) {
     this.leader = leader;
@@ -78,10 +80,9 @@ public final class MemberSearch {
     noteGainsAndLosses();
     long leaderId = leader.getAsLong();
     backoff.setMissingLeader(isAnyBalanced() && !reached.contains(leaderId) ? leaderId : 0);
-    List<SearchedEndpoint> candidates = candidates();
+    List<EndpointPool> candidates = candidates();
     if (isWorthATry(candidates)) {
-      nextTry =
-          timers.schedule(() -> tryAnother(/* isForNewAddress= */ false), untilNextTry(candidates));
+      nextTry = timers.schedule(() -> tryAnother(Goal.FURTHER_MEMBER), untilNextTry(candidates));
     }
   }
 
@@ -116,7 +117,7 @@ public final class MemberSearch {
    * Returns whether an endpoint may lead to further members. Returns false if the client assumes
    * that each endpoint leads to exactly one member.
    */
-  public boolean mayHideMembers() {
+  boolean mayHideMembers() {
     boolean isAlone = roster != null && roster.voters() == 1;
     return isNeeded() && !isAlone;
   }
@@ -124,11 +125,11 @@ public final class MemberSearch {
   /**
    * Returns whether a voter is missing behind this endpoint.
    *
-   * <p>Returns false if, for about a minute, all tries have succeeded but have reached only a
-   * healthy minority of the voters. The other members must then be alive, and the load balancer is
-   * just not sending this client to them.
+   * <p>Returns false if, until the backoff has reached its maximum, all tries have succeeded but
+   * have reached only a healthy minority of the voters. The other members must then be alive, and
+   * the load balancer is just not sending this client to them.
    */
-  public boolean missesVoterAt(SearchedEndpoint endpoint) {
+  public boolean missesVoterAt(EndpointPool endpoint) {
     return isNeeded()
         && candidates().contains(endpoint)
         && (hasMajority()
@@ -138,7 +139,7 @@ public final class MemberSearch {
   }
 
   /** Returns the IDs of the voters whose absence behind this endpoint is unlikely to be chance. */
-  public List<Long> overdueVoters(SearchedEndpoint endpoint) {
+  public List<Long> overdueVoters(EndpointPool endpoint) {
     List<Long> missing = roster().voterIds().stream().filter(id -> !reached.contains(id)).toList();
     boolean isOnlySuspect = missing.size() == 1 && endpoint.hasFailedTry() && !backoff.isQuick();
     return isBalanced(endpoint) && (isOnlySuspect || backoff.hasTriedEachOf(roster().voters()))
@@ -157,7 +158,7 @@ public final class MemberSearch {
         && !isStopped
         && (endpoints.get().size() < SearchLimits.USUAL_VOTERS
             || memberIds().count() > memberIds().distinct().count()
-            || endpoints.get().stream().anyMatch(each -> each.connections().size() > 1));
+            || endpoints.get().stream().anyMatch(each -> each.members().size() > 1));
   }
 
   /**
@@ -196,7 +197,7 @@ public final class MemberSearch {
       roster = next;
     }
     if (backoff.isExhausted() && !isWorthATry(candidates())) {
-      tryAnother(/* isForNewAddress= */ true);
+      tryAnother(Goal.NEW_ADDRESS);
     }
     onChange.run();
   }
@@ -222,37 +223,38 @@ public final class MemberSearch {
    * Returns whether another try should be scheduled. Before the member list has arrived, the client
    * only searches if it has no healthy voter.
    */
-  private boolean isWorthATry(List<SearchedEndpoint> candidates) {
+  private boolean isWorthATry(List<EndpointPool> candidates) {
     if (candidates.isEmpty() || lacksHealthyVoter()) {
       return !candidates.isEmpty();
     }
     return roster != null
         && (!backoff.isExhausted()
             || isAnyBalanced()
-            || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress));
+            || candidates.stream().anyMatch(EndpointPool::hasUntriedAddress));
   }
 
-  private long untilNextTry(List<SearchedEndpoint> candidates) {
-    if (backoff.isQuick() || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
+  private long untilNextTry(List<EndpointPool> candidates) {
+    if (backoff.isQuick() || candidates.stream().anyMatch(EndpointPool::hasUntriedAddress)) {
       Duration connectTime =
-          Collections.max(candidates.stream().map(SearchedEndpoint::connectTime).toList());
+          Collections.max(candidates.stream().map(EndpointPool::connectTime).toList());
       return backoff.untilQuickTry(
-          triesInFlight > 0, connectTime.toNanos() * (lacksHealthyVoter() ? 1 : 3));
+          triesInFlight > 0,
+          connectTime.toNanos() * (lacksHealthyVoter() ? 1 : ConnectLimits.SEARCH_PAUSE_FACTOR));
     }
     return backoff.untilSlowTry(
         lacksHealthyVoter() ? SearchLimits.MAX_URGENT_BACKOFF : Limits.IDLE);
   }
 
-  private void tryAnother(boolean isForNewAddress) {
-    List<SearchedEndpoint> candidates = candidates();
+  private void tryAnother(Goal goal) {
+    List<EndpointPool> candidates = candidates();
     if (candidates.isEmpty() || isStopped) {
       return;
     }
-    SearchedEndpoint next = candidates.get(Math.floorMod(turn++, candidates.size()));
-    backoff.tryStarted(/* counts= */ !isForNewAddress && !next.hasUntriedAddress());
+    EndpointPool next = candidates.get(Math.floorMod(turn++, candidates.size()));
+    backoff.tryStarted(/* counts= */ goal != Goal.NEW_ADDRESS && !next.hasUntriedAddress());
     triesInFlight++;
     next.tryAnother(
-        isForNewAddress,
+        goal,
         () -> {
           triesInFlight--;
           onChange.run();
@@ -264,20 +266,16 @@ public final class MemberSearch {
    * Returns the endpoints behind which a missing voter may be found. Each endpoint without a
    * connection is assumed to account for one of the missing voters.
    */
-  private List<SearchedEndpoint> candidates() {
-    long unconnected =
-        endpoints.get().stream().filter(each -> each.connections().isEmpty()).count();
+  private List<EndpointPool> candidates() {
+    long unconnected = endpoints.get().stream().filter(each -> each.members().isEmpty()).count();
     if (roster().votersAmong(reached) + unconnected >= roster().voters()) {
       return List.of();
     }
-    return endpoints.get().stream()
-        .filter(this::mayHaveMore)
-        .map(SearchedEndpoint.class::cast)
-        .toList();
+    return endpoints.get().stream().filter(this::mayHaveMore).toList();
   }
 
-  private boolean mayHaveMore(SearchedEndpoint endpoint) {
-    List<ConnectedMember> connections = endpoint.connections();
+  private boolean mayHaveMore(EndpointPool endpoint) {
+    List<ConnectedMember> connections = endpoint.members();
     return !connections.isEmpty()
         && connections.size() < maxConnections
         && isOneMember(connections.get(0))
@@ -293,7 +291,7 @@ public final class MemberSearch {
    * Returns whether the endpoint has led to more than one voter. A member that has left the cluster
    * does not count, because its replacement may have the same address.
    */
-  public boolean isBalanced(SearchedEndpoint endpoint) {
+  public boolean isBalanced(EndpointPool endpoint) {
     return roster().votersAmong(endpoint.everReachedMembers()) > 1;
   }
 
@@ -311,7 +309,7 @@ public final class MemberSearch {
   }
 
   private Stream<ConnectedMember> connections() {
-    return endpoints.get().stream().flatMap(endpoint -> endpoint.connections().stream());
+    return endpoints.get().stream().flatMap(endpoint -> endpoint.members().stream());
   }
 
   private Stream<Long> memberIds() {

@@ -3,13 +3,14 @@ package dev.rondo.etcd.balancer.connect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -24,9 +25,6 @@ import java.util.concurrent.Executor;
  * <p>Runs in gRPC's synchronization context, except for the socket I/O.
  */
 final class SchemeProbe {
-  private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
-  private static final int TIMEOUT_MILLIS = 3_000;
-
   /** An empty ClientHello, to which a TLS server responds with an alert. */
   private static final byte[] TLS_HELLO = {22, 3, 1, 0, 4, 1, 0, 0, 0};
 
@@ -42,15 +40,15 @@ final class SchemeProbe {
   private static final int HTTP2_SETTINGS = 4; // the frame type, in the fourth byte of a frame
 
   private final Endpoint endpoint;
-  private final HostLookup hosts;
+  private final KnownHost host;
   private final Scheduler scheduler;
   private final Executor blockingExecutor;
   private long nextProbe;
   private volatile boolean isSchemeWrong;
 
-  SchemeProbe(Endpoint endpoint, HostLookup hosts, Scheduler scheduler, Executor blockingExecutor) {
+  SchemeProbe(Endpoint endpoint, KnownHost host, Scheduler scheduler, Executor blockingExecutor) {
     this.endpoint = endpoint;
-    this.hosts = hosts;
+    this.host = host;
     this.scheduler = scheduler;
     this.blockingExecutor = blockingExecutor;
     this.nextProbe = scheduler.nanoTime();
@@ -58,30 +56,26 @@ final class SchemeProbe {
 
   /**
    * Returns whether the last completed probe has found that the server uses the other scheme. Also
-   * starts a new probe in the background, at most once per {@link #INTERVAL}.
+   * starts a new probe in the background, at most once per {@link
+   * ConnectLimits#SCHEME_PROBE_INTERVAL}.
    */
   boolean isSchemeWrong() {
     long now = scheduler.nanoTime();
     if (now - nextProbe >= 0) {
-      nextProbe = now + INTERVAL;
-      blockingExecutor.execute(() -> isSchemeWrong = speaksOtherScheme());
+      nextProbe = now + ConnectLimits.SCHEME_PROBE_INTERVAL;
+      List<SocketAddress> addresses = host.addresses();
+      blockingExecutor.execute(
+          () -> isSchemeWrong = addresses.stream().anyMatch(this::speaksOtherScheme));
     }
     return isSchemeWrong;
   }
 
-  private boolean speaksOtherScheme() {
-    try {
-      return hosts.addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
-    } catch (UnknownHostException e) {
-      return false; // the next connection attempt reports the unknown host
-    }
-  }
-
   private boolean speaksOtherScheme(SocketAddress address) {
     boolean triesTls = !endpoint.scheme().isSecure();
+    int timeoutMillis = (int) Duration.ofNanos(ConnectLimits.SCHEME_PROBE_TIMEOUT).toMillis();
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.setSoTimeout(TIMEOUT_MILLIS);
-      socket.connect(address, TIMEOUT_MILLIS);
+      socket.setSoTimeout(timeoutMillis);
+      socket.connect(address, timeoutMillis);
       socket.getOutputStream().write(triesTls ? TLS_HELLO : HTTP2_PREFACE);
       byte[] response = socket.getInputStream().readNBytes(4);
       return response.length == 4

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.balancer.health.Budget;
 import dev.rondo.etcd.balancer.health.Limits;
+import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.health.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 
@@ -67,7 +68,7 @@ final class SearchBackoff {
 
   private void beginPause() {
     lastAt = scheduler.nanoTime();
-    jitter = 0.75 + scheduler.random().nextDouble() / 2;
+    jitter = 1 + ConnectLimits.SEARCH_JITTER * (2 * scheduler.random().nextDouble() - 1);
   }
 
   boolean isQuick() {
@@ -76,13 +77,13 @@ final class SearchBackoff {
 
   /**
    * Returns whether there have been enough tries to reach each of {@code members} members. The
-   * chance of having missed a particular member is then below 1 %.
+   * chance of having missed a particular member is then small.
    */
   boolean hasTriedEachOf(int members) {
     return tries >= SearchLimits.QUICK_TRIES * members;
   }
 
-  /** Returns whether the backoff has reached its maximum, which takes about a minute. */
+  /** Returns whether the backoff has reached its maximum. */
   boolean isSlowest() {
     return slowPause() >= Limits.IDLE;
   }
@@ -106,12 +107,14 @@ final class SearchBackoff {
    *     the same time
    */
   long untilQuickTry(boolean isTryInFlight, long usual) {
-    return until(isTryInFlight ? Math.max(SearchLimits.QUICK_PAUSE, 2 * usual) : usual);
+    return until(
+        isTryInFlight
+            ? Math.max(SearchLimits.QUICK_PAUSE, ConnectLimits.SEARCH_OVERLAP_FACTOR * usual)
+            : usual);
   }
 
   /** Returns the nanoseconds until the next try, once the quick tries are used up. */
   long untilSlowTry(long maxPause) {
-
     return until((long) (Math.min(slowPause(), maxPause) * jitter));
   }
 

@@ -136,13 +136,6 @@ public record Limits(
   public static final long PROGRESS_REQUEST_INTERVAL = millis(500);
 
   /**
-   * How long a connection attempt may get no response from the server before the client may start
-   * further attempts to the same address, which a load balancer could route to another member. A
-   * healthy member responds much sooner. Must be a multiple of {@link #TICK}.
-   */
-  public static final long CONNECT_HANG_TIME = millis(500);
-
-  /**
    * etcd's default election timeout. {@link #stuckCall} is never shorter. A new leader gets this
    * long to commit a pending write before the client gives that write up.
    *
@@ -900,6 +893,191 @@ public record Limits(
     public static long urgentInterval(long waited, double jitter) {
       return max(TICK, (long) (min(waited / 50, millis(500)) * (1 - jitter / 4)));
     }
+  }
+
+  /**
+   * Limits for connecting to an endpoint and for looking up its host. A <em>try</em> opens one TCP
+   * connection to one address, and a {@code ConnectionRace} runs overlapping tries until one wins.
+   */
+  public static final class ConnectLimits {
+    /**
+     * The default timeout of a try. It is enough for the handshakes with a member on another
+     * continent, even if a packet is lost. If the application has set a longer timeout, spare tries
+     * start at this interval, so that the long timeout does not delay a recovery.
+     */
+    public static final long DEFAULT_TIMEOUT = millis(3_000);
+
+    /** The factor by which the timeout may grow while a server is slow to identify itself. */
+    public static final int MAX_TIMEOUT_GROWTH = 4;
+
+    /** The delay before the host's next address is tried in parallel, as in RFC 8305. */
+    public static final long NEXT_ADDRESS_DELAY = millis(250);
+
+    /**
+     * How long a try may get no response from the server before the client may repeat the address,
+     * which a load balancer could route to another member. A healthy member responds much sooner.
+     * Must be a multiple of {@link #TICK}.
+     */
+    public static final long HANG_TIME = millis(500);
+
+    /**
+     * The delay between the repeats of an address. It is longer than {@link #NEXT_ADDRESS_DELAY},
+     * because the server at that address may merely be busy.
+     */
+    public static final long REPEAT_DELAY = millis(350);
+
+    /**
+     * The most tries of one race at an unresponsive address, not counting spare tries. All six
+     * start within 2 s. If a load balancer chooses randomly among three members and one is frozen,
+     * the chance that all six tries reach the frozen member is 1 in 729.
+     */
+    public static final int MAX_TRIES_PER_ADDRESS = 6;
+
+    /**
+     * The number of spare tries, in each outage, that are meant to get past a frozen member. The
+     * members may all be overloaded instead, and each further try of a fleet prolongs the overload.
+     */
+    public static final int QUICK_SPARES = 2;
+
+    /**
+     * The delay before each of the {@link #QUICK_SPARES}. Both start within the default call
+     * timeout. The second spare is left out if the race ends after {@link #DEFAULT_TIMEOUT},
+     * because the next race then opens a connection anyway.
+     */
+    public static final long QUICK_SPARE_DELAY = millis(2_000);
+
+    /** The delay before a try repeats its identity probe after a transient error. */
+    public static final long IDENTIFY_RETRY_DELAY = millis(100);
+
+    /**
+     * The longest backoff between races for a member that the client needs. At this backoff, the
+     * client starts at most three races per second. gRPC's own backoff of 1 s to 2 min would take
+     * too long to notice that a cluster is available again.
+     */
+    public static final long MAX_BACKOFF = millis(500);
+
+    /** The number of other connected members with which a lost member is not urgently needed. */
+    public static final int ENOUGH_MEMBERS = 2;
+
+    /** The longest backoff while the client has {@link #ENOUGH_MEMBERS}. */
+    public static final long MAX_EXTENDED_BACKOFF = millis(5_000);
+
+    /** The downtime up to which a member may merely be restarting. */
+    public static final long QUICK_RESTART = millis(2_000);
+
+    /**
+     * Replaces {@link #MAX_EXTENDED_BACKOFF} during a {@link #QUICK_RESTART}, so that the client
+     * reconnects within a second of the member's return.
+     */
+    public static final long MAX_RESTART_BACKOFF = millis(900);
+
+    /**
+     * While the application makes calls, the backoff is at most the member's downtime divided by
+     * this number, because the member could take a share of those calls.
+     */
+    public static final int BUSY_BACKOFF_DIVISOR = 3;
+
+    /**
+     * The backoff after connecting with new TLS credentials has failed. It can be long because the
+     * old connection still works.
+     */
+    public static final long REPLACEMENT_BACKOFF = millis(5_000);
+
+    /**
+     * The shortest grace period after an outage. The other endpoints are backing off at that point,
+     * and only start to reconnect when the first endpoint is back.
+     */
+    public static final long MIN_GRACE_AFTER_OUTAGE = millis(100);
+
+    /** The longest time for which calls wait for more endpoints once the first has connected. */
+    public static final long MAX_GRACE = millis(500);
+
+    /**
+     * If another cluster responds behind an endpoint twice within this time, the client keeps its
+     * last connection, because reconnecting has not helped.
+     */
+    public static final long OTHER_CLUSTER_WINDOW = millis(10_000);
+
+    /** The shortest time between two checks of whether an endpoint's URL has the wrong scheme. */
+    public static final long SCHEME_PROBE_INTERVAL = millis(5_000);
+
+    /** The timeout of such a check, for connecting and again for the response. */
+    public static final long SCHEME_PROBE_TIMEOUT = millis(3_000);
+
+    /**
+     * How many times the latest connect time the member search waits between quick tries, unless
+     * the search is urgent. Otherwise the tries of a starting fleet would pile up.
+     */
+    public static final int SEARCH_PAUSE_FACTOR = 3;
+
+    /** The factor by which that wait grows while an earlier try is still in progress. */
+    public static final int SEARCH_OVERLAP_FACTOR = 2;
+
+    /** The largest fraction by which the search's backoff is randomly shortened or extended. */
+    public static final double SEARCH_JITTER = 0.25;
+
+    /**
+     * How long a lookup may be unanswered before the last known addresses are tried. Earlier
+     * lookups do not shorten this time, because DNS may have recovered since.
+     */
+    public static final long LAST_KNOWN_DELAY = millis(500);
+
+    /**
+     * How long a lookup may be unanswered before DNS counts as failing. It is also the interval of
+     * the lookup's watchdog. Even on a busy machine, a lookup gets a thread in much less time.
+     */
+    public static final long DNS_FAILING_AFTER = millis(3_000);
+
+    /** The timeout of one query to one DNS server. */
+    public static final long DNS_QUERY_TIMEOUT = millis(2_000);
+
+    /** The timeout of all queries of one lookup. It allows for one lost datagram. */
+    public static final long DNS_LOOKUP_TIMEOUT = 2 * DNS_QUERY_TIMEOUT;
+
+    /**
+     * The delay before a failed lookup is repeated in the background. Without these lookups, an
+     * endpoint that is connected would never notice the end of a DNS outage.
+     */
+    public static final long DNS_RETRY_DELAY = millis(5_000);
+
+    /**
+     * The longest time for which a resolved address is cached, in whole seconds. This short cache
+     * protects the DNS servers, because a disconnected endpoint looks up its host several times a
+     * second.
+     */
+    public static final long DNS_MAX_TTL = millis(1_000);
+
+    /** The shortest backoff between the queries for a host that DNS has failed to resolve. */
+    public static final long DNS_MIN_BACKOFF = millis(1_000);
+
+    /** The longest such backoff, at which a host that is gone permanently causes few queries. */
+    public static final long DNS_MAX_BACKOFF = millis(10_000);
+
+    /**
+     * Within those bounds, the backoff is the time for which the lookups have been failing, divided
+     * by this number. It grows slowly, so that the client soon finds a host that has restarted.
+     */
+    public static final int DNS_BACKOFF_DIVISOR = 20;
+
+    /**
+     * How long a failure is remembered after the host's last lookup. A disconnected endpoint looks
+     * up its host more often than this, so an older failure is no longer needed.
+     */
+    public static final long DNS_FAILURE_RETENTION = millis(60_000);
+
+    /**
+     * How long DNS queries use the same source port. A new port makes responses harder to forge,
+     * but needs a new Netty resolver, which draws 16,384 secure random numbers.
+     */
+    public static final long DNS_PORT_LIFETIME = millis(10_000);
+
+    /** How long {@code close()} waits for each task that it hands to the DNS thread. */
+    public static final long DNS_CLOSE_WAIT = millis(1_000);
+
+    /** The most hosts whose addresses are remembered. Discovery may keep replacing endpoints. */
+    public static final int MAX_KNOWN_HOSTS = 1_000;
+
+    private ConnectLimits() {}
   }
 
   /**

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Timeout;
 class EndpointChannelTest {
   private final ScriptedServer server = ScriptedServer.start();
   private final Scheduler scheduler = Scheduler.start();
-  private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
+  private final DnsClient dns = new DnsClient(List.of(), scheduler);
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   private volatile @Nullable Runnable onNextChange; // runs in gRPC's synchronization context
 
@@ -82,7 +82,7 @@ class EndpointChannelTest {
               CredentialBundle::plaintext,
               new Listener(),
               new HostLookup(dns),
-              new KnownHosts(scheduler, new DnsOutageLog()),
+              new KnownHosts(new DnsOutageLog()),
               scheduler::executeBlocking,
               scheduler,
               new ProbeCredentials(() -> null, () -> false),

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.connect.DnsClient;
 import dev.rondo.etcd.balancer.connect.SrvRecord;
 import dev.rondo.etcd.balancer.credentials.SrvDomain;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how SRV records are converted to groups of endpoints, and how long the result is valid. */
 class SrvLookupTest {
-  @AutoClose private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
+  @AutoClose private final Scheduler scheduler = Scheduler.start();
+  @AutoClose private final DnsClient dns = new DnsClient(List.of(), scheduler);
 
   private SrvLookup lookup(long seed) {
     return new SrvLookup(

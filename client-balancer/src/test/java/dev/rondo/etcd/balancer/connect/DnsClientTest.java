@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.balancer.internal.runtime.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.Slow;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +35,7 @@ class DnsClientTest {
   private static final String HOST = "m0.etcd.test";
 
   private final FakeTime time = new FakeTime();
+  private final Scheduler scheduler = new ExecutorScheduler(time, time::nanoTime, () -> 0);
   @RegisterExtension private final CapturedLog log = new CapturedLog();
 
   /** Netty logs a stack trace if a query is cancelled while its socket is being opened. */
@@ -43,11 +45,11 @@ class DnsClientTest {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"))) {
       dns.pause();
       for (int i = 0; i < 30; i++) {
-        DnsClient client = new DnsClient(List.of(dns.address()), System::nanoTime);
+        DnsClient client = new DnsClient(List.of(dns.address()), scheduler);
         CompletableFuture<Void> query =
             CompletableFuture.runAsync(
                 () ->
-                    assertThatThrownBy(() -> client.addresses(HOST))
+                    assertThatThrownBy(() -> client.addresses(HOST).join())
                         .hasMessageContaining("the connection was closed"));
         LockSupport.parkNanos(random.nextLong(Duration.ofMillis(1).toNanos()));
 
@@ -59,13 +61,32 @@ class DnsClientTest {
     assertThat(log.text()).isEmpty();
   }
 
+  @Test
+  void aLookupReturnsAtOnceAndTimesOutOnTheSchedulersClock() throws IOException {
+    try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        DnsClient client =
+            new DnsClient(List.of((InetSocketAddress) silent.getLocalSocketAddress()), scheduler)) {
+      var addresses = client.addresses(HOST);
+      var records = client.srvRecords("_etcd-client._tcp.etcd.test");
+      time.runDue();
+      receiveQuery(silent, "_etcd-client");
+
+      time.advance(Duration.ofSeconds(4));
+
+      assertThatThrownBy(() -> addresses.getNow(List.of()))
+          .hasCauseInstanceOf(UnknownHostException.class);
+      assertThatThrownBy(() -> records.getNow(List.of()))
+          .hasCauseInstanceOf(DnsException.class)
+          .hasMessageEndingWith("did not answer");
+    }
+  }
+
   /** Changing the source port requires a new resolver, which costs ten times as much as a query. */
   @Test
   void queriesShareAPortForTenSeconds() throws IOException {
     try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         DnsClient client =
-            new DnsClient(
-                List.of((InetSocketAddress) silent.getLocalSocketAddress()), time::nanoTime)) {
+            new DnsClient(List.of((InetSocketAddress) silent.getLocalSocketAddress()), scheduler)) {
       int first = portOfQuery(client, "first.test", silent);
 
       time.advance(Duration.ofSeconds(9));
@@ -78,21 +99,25 @@ class DnsClientTest {
 
   private static int portOfQuery(DnsClient client, String host, DatagramSocket server)
       throws IOException {
-    new Thread(new FutureTask<>(() -> client.addresses(host))).start();
+    var unused = client.addresses(host);
+    return receiveQuery(server, host.substring(0, host.indexOf('.'))).getPort();
+  }
+
+  private static DatagramPacket receiveQuery(DatagramSocket server, String label)
+      throws IOException {
     server.setSoTimeout((int) PATIENCE.toMillis());
-    String label = host.substring(0, host.indexOf('.'));
     DatagramPacket query = new DatagramPacket(new byte[512], 512);
     do {
       server.receive(query);
     } while (!new String(query.getData(), 0, query.getLength(), ISO_8859_1).contains(label));
-    return query.getPort();
+    return query;
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aHostThatStaysUnknownIsLookedUpEveryTenSeconds(boolean isRefused) {
     try (DnsServer dns = DnsServer.start(isRefused ? DnsRecords.refusingAll() : new DnsRecords());
-        DnsClient client = new DnsClient(List.of(dns.address()), time::nanoTime)) {
+        DnsClient client = new DnsClient(List.of(dns.address()), scheduler)) {
       lookUpInVain(client, 200);
       long before = dns.addressesAsked(HOST);
 
@@ -104,9 +129,9 @@ class DnsClientTest {
   }
 
   @Test
-  void theLookupBackoffGrowsWithTheTimeThatAHostHasBeenUnknown() throws UnknownHostException {
+  void theLookupBackoffGrowsWithTheTimeThatAHostHasBeenUnknown() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
-        DnsClient client = new DnsClient(List.of(dns.address()), time::nanoTime)) {
+        DnsClient client = new DnsClient(List.of(dns.address()), scheduler)) {
       assertFound(dns, client, 600, Duration.ofSeconds(10));
       assertFound(dns, client, 2, Duration.ofSeconds(1));
       assertFound(dns, client, 20, Duration.ofSeconds(1));
@@ -114,22 +139,22 @@ class DnsClientTest {
     }
   }
 
-  private void assertFound(DnsServer dns, DnsClient client, int secondsGone, Duration within)
-      throws UnknownHostException {
+  private void assertFound(DnsServer dns, DnsClient client, int secondsGone, Duration within) {
     dns.records(new DnsRecords());
     lookUpInVain(client, secondsGone);
 
     dns.records(new DnsRecords().host(HOST, "127.0.0.1"));
     time.advance(within);
 
-    assertThat(client.addresses(HOST)).hasSize(1);
+    assertThat(client.addresses(HOST).join()).hasSize(1);
   }
 
   /** Looks up the host twice a second, as a disconnected endpoint does. */
   private void lookUpInVain(DnsClient client, int seconds) {
     for (int i = 0; i < 2 * seconds; i++) {
       time.advance(Duration.ofMillis(500));
-      assertThatThrownBy(() -> client.addresses(HOST)).isInstanceOf(UnknownHostException.class);
+      assertThatThrownBy(() -> client.addresses(HOST).join())
+          .hasCauseInstanceOf(UnknownHostException.class);
     }
   }
 }
