@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.connect;
 import dev.rondo.etcd.balancer.connect.ConnectPlan.Goal;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.Limits;
-import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.health.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
@@ -239,7 +238,7 @@ public final class MemberSearch {
           Collections.max(candidates.stream().map(EndpointPool::connectTime).toList());
       return backoff.untilQuickTry(
           triesInFlight > 0,
-          connectTime.toNanos() * (lacksHealthyVoter() ? 1 : ConnectLimits.SEARCH_PAUSE_FACTOR));
+          connectTime.toNanos() * (lacksHealthyVoter() ? 1 : SearchLimits.PAUSE_FACTOR));
     }
     return backoff.untilSlowTry(
         lacksHealthyVoter() ? SearchLimits.MAX_URGENT_BACKOFF : Limits.IDLE);

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.connect;
 
 import dev.rondo.etcd.balancer.health.Budget;
 import dev.rondo.etcd.balancer.health.Limits;
-import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.health.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 
@@ -68,7 +67,7 @@ final class SearchBackoff {
 
   private void beginPause() {
     lastAt = scheduler.nanoTime();
-    jitter = 1 + ConnectLimits.SEARCH_JITTER * (2 * scheduler.random().nextDouble() - 1);
+    jitter = 1 + SearchLimits.JITTER * (2 * scheduler.random().nextDouble() - 1);
   }
 
   boolean isQuick() {
@@ -109,7 +108,7 @@ final class SearchBackoff {
   long untilQuickTry(boolean isTryInFlight, long usual) {
     return until(
         isTryInFlight
-            ? Math.max(SearchLimits.QUICK_PAUSE, ConnectLimits.SEARCH_OVERLAP_FACTOR * usual)
+            ? Math.max(SearchLimits.QUICK_PAUSE, SearchLimits.OVERLAP_FACTOR * usual)
             : usual);
   }
 

@@ -1005,18 +1005,6 @@ public record Limits(
     public static final long SCHEME_PROBE_TIMEOUT = millis(3_000);
 
     /**
-     * How many times the latest connect time the member search waits between quick tries, unless
-     * the search is urgent. Otherwise the tries of a starting fleet would pile up.
-     */
-    public static final int SEARCH_PAUSE_FACTOR = 3;
-
-    /** The factor by which that wait grows while an earlier try is still in progress. */
-    public static final int SEARCH_OVERLAP_FACTOR = 2;
-
-    /** The largest fraction by which the search's backoff is randomly shortened or extended. */
-    public static final double SEARCH_JITTER = 0.25;
-
-    /**
      * How long a lookup may be unanswered before the last known addresses are tried. Earlier
      * lookups do not shorten this time, because DNS may have recovered since.
      */
@@ -1136,6 +1124,18 @@ public record Limits(
      * load balancer closes connections as fast as the client opens them.
      */
     public static final Budget.Terms TRIES = new Budget.Terms(30, millis(2_000));
+
+    /**
+     * How many times the latest connect time the member search waits between quick tries, unless
+     * the search is urgent. Otherwise the tries of a starting fleet would pile up.
+     */
+    public static final int PAUSE_FACTOR = 3;
+
+    /** The factor by which that wait grows while an earlier try is still in progress. */
+    public static final int OVERLAP_FACTOR = 2;
+
+    /** The largest fraction by which the search's backoff is randomly shortened or extended. */
+    public static final double JITTER = 0.25;
 
     private SearchLimits() {}
   }

@@ -260,6 +260,11 @@ public final class MemberHealth {
     cluster.loggedIn(took);
   }
 
+  /** Returns whether this client's latest login was so slow that others may still be queued. */
+  public boolean mayBeHashing() {
+    return cluster.hashingTime() > 0;
+  }
+
   public void defragmentationStarted() {
     defragmentations.incrementAndGet();
   }

@@ -6,6 +6,7 @@ import static dev.rondo.etcd.balancer.health.Limits.ProbeLimits.HEARTBEAT_SLOTS;
 
 import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import java.time.temporal.ChronoField;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ final class HeartbeatSlots {
     if (interval < CYCLE) {
       return dueAt; // rounding would add too many heartbeats
     }
-    long wallClockOffset = scheduler.now().getNano() - scheduler.nanoTime();
+    long wallClockOffset = scheduler.now().get(ChronoField.NANO_OF_SECOND) - scheduler.nanoTime();
     long sinceOwnSlot = Math.floorMod(dueAt + wallClockOffset - ownSlot, CYCLE);
     if (previousAt == null || dueAt - previousAt > interval + Limits.TICK) { // postponed by a call
       return dueAt + Math.floorMod(-sinceOwnSlot, HEARTBEAT_SLOT);

@@ -243,6 +243,11 @@ public final class LeaderMonitor {
     return areWritesHeld ? OptionalLong.of(writesHeldSince) : OptionalLong.empty();
   }
 
+  /** Returns whether the client has just lost the leader, so that an election may be under way. */
+  boolean mayBeElecting() {
+    return tracker.isMissing() && timers.scheduler().nanoTime() - lostAt < LeaderLimits.ELECTION;
+  }
+
   LeaderTracker tracker() {
     return tracker;
   }

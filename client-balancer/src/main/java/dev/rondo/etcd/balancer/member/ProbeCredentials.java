@@ -53,6 +53,12 @@ public final class ProbeCredentials {
     return hasUser() || mayPresentCertificate.getAsBoolean();
   }
 
+  /** Returns whether the client has credentials, but no token from them at the moment. */
+  boolean isWithoutToken() {
+    TokenSource source = tokens.get();
+    return source != null && source.current() == null;
+  }
+
   /** Returns whether the client has a password or a token. */
   boolean hasUser() {
     return tokens.get() != null;

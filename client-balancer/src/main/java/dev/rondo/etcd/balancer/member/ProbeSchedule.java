@@ -108,10 +108,7 @@ public final class ProbeSchedule {
       if (member.health().wants(WantedAction.PROBE_QUORUM)) {
         member.quorum().probe();
       }
-      Token suspected = member.connection().takeDoubtedToken();
-      if (suspected != null && member.canConfirm()) {
-        member.tokenCheck().start(suspected);
-      }
+      checkToken(member);
     }
   }
 
@@ -135,6 +132,18 @@ public final class ProbeSchedule {
     Timer.stop(timer);
     if (sleep != NEVER) {
       timer = timers.schedule(this::update, sleep - (timers.scheduler().nanoTime() - now));
+    }
+  }
+
+  /**
+   * An overdue request may hang because of its token. The check costs several requests, so it is
+   * left out during the short times in which an election or a wave of logins explains the delay.
+   */
+  private void checkToken(ConnectedMember member) {
+    Token suspected = member.connection().takeDoubtedToken();
+    boolean isExplained = leaders.mayBeElecting() || member.health().mayBeHashing();
+    if (suspected != null && member.canConfirm() && !isExplained) {
+      member.tokenCheck().start(suspected);
     }
   }
 

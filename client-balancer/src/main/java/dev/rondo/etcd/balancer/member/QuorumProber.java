@@ -92,7 +92,13 @@ public final class QuorumProber {
       health.confirmations().probeEnded(ProbeResult.REFUSED);
     } else {
       isInFlight = true;
-      sender.sendTimed(read, token, timeout, response -> ended(start, response));
+      // While a fleet logs in, reads take seconds, and etcd logs each one that the client cancels.
+      boolean isLoggingIn = sender.credentials.isWithoutToken();
+      sender.sendTimed(
+          read,
+          token,
+          isLoggingIn ? Math.max(timeout, Limits.FALLBACK_TIMEOUT) : timeout,
+          response -> ended(start, response));
     }
   }
 
