@@ -117,7 +117,7 @@ final class AttemptSender<Q, R> {
               case WRITE -> CallAttempt.Kind.WRITE;
             },
             pendingWrite(),
-            patience());
+            silenceTimeout());
     HedgedRead<R> read = mayHedge() ? new HedgedRead<>(this, token, callback) : null;
     attempt.setUnary(rpc, evictions, read, /* isHedge= */ false);
     attempts = earlier + 1;
@@ -140,10 +140,10 @@ final class AttemptSender<Q, R> {
    * disconnected from an unresponsive member, such as writes and logins. For a login, this time
    * doubles each time that the login is evicted from a member.
    */
-  private @Nullable Duration patience() {
+  private @Nullable Duration silenceTimeout() {
     return rpc.kind() == Rpc.Idempotency.LOGIN
         ? Duration.ofNanos(Limits.doubled(LOGIN_FALLBACK_TIMEOUT.toNanos(), evictions))
-        : calls.patience();
+        : calls.silenceTimeout();
   }
 
   private boolean mayHedge() {
@@ -214,7 +214,7 @@ final class AttemptSender<Q, R> {
               ? PendingWrite.lostAtAnyTime(losses)
               : PendingWrite.lostWithLeaderOnly(losses);
       case WRITE ->
-          rpc.has(Rpc.Trait.WRITES_KEYS) && calls.patience() == null
+          rpc.has(Rpc.Trait.WRITES_KEYS) && calls.silenceTimeout() == null
               ? PendingWrite.lostWithLeaderOnly(losses)
               : null;
     };

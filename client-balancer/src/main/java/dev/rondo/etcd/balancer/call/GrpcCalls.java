@@ -410,10 +410,10 @@ public record GrpcCalls(
     return settings.isDropIn() ? context.channel().settings().dropIn() : null;
   }
 
-  /** Returns {@link DropInSettings#patience}, or null if these are not drop-in calls. */
-  @Nullable Duration patience() {
+  /** Returns {@link DropInSettings#silenceTimeout}, or null if these are not drop-in calls. */
+  @Nullable Duration silenceTimeout() {
     DropInSettings dropIn = dropIn();
-    return dropIn == null ? null : dropIn.patience();
+    return dropIn == null ? null : dropIn.silenceTimeout();
   }
 
   long timeoutNanos() {

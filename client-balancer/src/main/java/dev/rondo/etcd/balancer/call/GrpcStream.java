@@ -84,7 +84,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
             new PickRequest(requiredMember(), 0, calls.avoided(), calls.pinned(), true),
             isDownload() ? CallAttempt.Kind.DOWNLOAD : CallAttempt.Kind.STREAM,
             null,
-            calls.patience());
+            calls.silenceTimeout());
     if (!isDownload()) {
       attempt.setMonitoredStream(this);
     }

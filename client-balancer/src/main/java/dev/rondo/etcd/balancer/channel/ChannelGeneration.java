@@ -136,9 +136,9 @@ final class ChannelGeneration {
   }
 
   /**
-   * Waits up to 1 s for all TCP connections to close. Call this before closing the event loops,
-   * because gRPC logs errors if the event loops terminate first. The method also waits if the
-   * thread has already been interrupted, and preserves the interrupt status.
+   * Waits up to {@link #GRACE} for all TCP connections to close. Call this before closing the event
+   * loops, because gRPC logs errors if the event loops terminate first. The method also waits if
+   * the thread has already been interrupted, and preserves the interrupt status.
    */
   void awaitTermination() {
     boolean isInterrupted = Thread.interrupted();

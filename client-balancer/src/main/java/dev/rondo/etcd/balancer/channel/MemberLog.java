@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 /**
  * Logs when one member becomes unhealthy, and when it recovers. If the member keeps failing and
  * recovering, the lines are rate-limited, and each line reports the number of faults since the
- * previous one. A verdict that persists for 30 s is logged regardless of the rate limit.
+ * previous one. A verdict that persists for {@link #PERSISTENT_SAMPLES} is logged regardless of the
+ * rate limit.
  */
 final class MemberLog {
   private static final Logger log = ConnectionLog.get();
@@ -28,8 +29,8 @@ final class MemberLog {
       new Budget.Terms(2, Duration.ofMinutes(30).toNanos());
 
   /**
-   * The number of samples (30 s) after which a verdict counts as persistent. The verdicts that a
-   * member goes through during a restart are shorter.
+   * The number of samples after which a verdict counts as persistent. The verdicts that a member
+   * goes through during a restart are shorter.
    */
   private static final int PERSISTENT_SAMPLES = 10 * DebouncedVerdict.SAMPLES;
 

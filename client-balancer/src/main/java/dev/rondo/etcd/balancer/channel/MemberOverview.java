@@ -44,7 +44,7 @@ public final class MemberOverview {
    * @param recheck makes the health monitor judge the members again
    * @param onUpdate receives the members with their debounced verdicts
    */
-  public MemberOverview(
+  MemberOverview(
       ContextTimers timers,
       Supplier<Collection<EndpointConnector>> connectors,
       MemberSearch search,

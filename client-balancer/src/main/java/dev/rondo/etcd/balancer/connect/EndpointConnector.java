@@ -447,13 +447,13 @@ public final class EndpointConnector
   /**
    * Returns whether the endpoint should still be reported as connecting although its last race has
    * timed out. This applies only to a drop-in connection, until the endpoint has been disconnected
-   * for {@link DropInSettings#patience}.
+   * for {@link DropInSettings#silenceTimeout}.
    */
   private boolean isStillAwaited() {
     DropInSettings dropIn = context.channel().settings().dropIn();
     return dropIn != null
         && lastFailure != null
         && lastFailure.kind() == FailureKind.UNRESPONSIVE
-        && scheduler.since(connectedUntil).compareTo(dropIn.patience()) < 0;
+        && scheduler.since(connectedUntil).compareTo(dropIn.silenceTimeout()) < 0;
   }
 }

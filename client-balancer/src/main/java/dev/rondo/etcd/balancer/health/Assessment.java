@@ -28,7 +28,7 @@ final class Assessment {
   private final Set<WantedAction> actions = EnumSet.noneOf(WantedAction.class);
   Liveness liveness;
   Lag lag;
-  long doubtedFor = -1;
+  long suspectedFor = -1;
   OptionalLong backoffUntil;
   OptionalLong heartbeatAt = OptionalLong.empty();
 
@@ -88,7 +88,7 @@ final class Assessment {
     return new Ruling(
         liveness,
         lag,
-        doubtedFor,
+        suspectedFor,
         backoffUntil,
         heartbeatAt,
         Collections.unmodifiableSet(actions),

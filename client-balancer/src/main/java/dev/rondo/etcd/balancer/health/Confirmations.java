@@ -159,8 +159,8 @@ public final class Confirmations {
   }
 
   /**
-   * Returns whether the member has reported that it has no leader within the last 3 s ({@link
-   * Limits#MAX_EVIDENCE_AGE}), and has not shown a leader since. Verdicts for routing use this.
+   * Returns whether the member has reported that it has no leader within {@link
+   * Limits#MAX_EVIDENCE_AGE}, and has not shown a leader since. Verdicts for routing use this.
    */
   boolean isLeaderless() {
     Long seenAt = leaderlessAt;
@@ -182,9 +182,9 @@ public final class Confirmations {
    * Returns whether logs and metrics should show the member as having no leader. This state begins
    * with a "no leader" response, and any sign that the member has a leader ends it.
    *
-   * <p>The state also expires 2 s after the latest such response, which is enough for an election.
-   * But it does not expire if the first and the latest response are more than 2 s apart, with no
-   * sign of a leader in between.
+   * <p>The state also expires two election timeouts after the latest such response, which is enough
+   * for an election. But it does not expire if the first and the latest response are further apart
+   * than that, with no sign of a leader in between.
    */
   boolean staysLeaderless() {
     Long seenAt = leaderlessAt;
@@ -225,13 +225,12 @@ public final class Confirmations {
    * after it has been deposed. While a quorum probe is unanswered, the result is therefore capped
    * at a little less than one election timeout after the start of that probe.
    *
-   * <p>For example, suppose that a probe sent at time T is still unanswered. The previous heartbeat
-   * confirmed the quorum at most 1.15 s before T, including that delay, and the other members wait
-   * for an election timeout (1 s) before they elect a new leader. The client therefore assumes that
-   * a new leader, if there is one, took office at T - 0.15 s or later. A new leader restarts each
-   * lease's TTL and adds an election timeout, so the lease lasts at least until T + 0.85 s + TTL.
-   * This reasoning does not hold if the heartbeat interval is configured to be longer than the
-   * election timeout.
+   * <p>Suppose that a probe sent at time T is still unanswered. The previous heartbeat confirmed
+   * the quorum at most one interval plus {@link #MAX_HEARTBEAT_DELAY} before T, and the other
+   * members wait for an election timeout before they elect a new leader. So a new leader, if there
+   * is one, took office no earlier than that delay before T. A new leader restarts each lease's TTL
+   * and adds an election timeout. This reasoning does not hold if the heartbeat interval is
+   * configured to be longer than the election timeout.
    */
   long renewalCountsFrom(long sentAt) {
     long limit = awaitedAt + Limits.ELECTION_TIMEOUT - MAX_HEARTBEAT_DELAY;

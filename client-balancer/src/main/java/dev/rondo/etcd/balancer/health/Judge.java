@@ -18,9 +18,9 @@ import java.util.List;
  * Decides the verdict of each connected member, and which actions the client should take next, such
  * as sending a probe, failing streams over or disconnecting. The judge is a pure function of the
  * evidence about all members and of its own previous result. It runs once per {@linkplain
- * Limits#TICK tick} (50 ms) while any response is outstanding, and {@code HealthMonitor} carries
- * out the actions. A client-side pause counts as one tick at most ({@link TickClock}), so it is not
- * held against a member.
+ * Limits#TICK tick} while any response is outstanding, and {@code HealthMonitor} carries out the
+ * actions. A client-side pause counts as one tick at most ({@link TickClock}), so it is not held
+ * against a member.
  *
  * <p>The guiding idea is to compare the members with each other. A missing response may also be due
  * to an election, an overloaded cluster or the client's own network, so the client fails over
@@ -34,16 +34,11 @@ import java.util.List;
  *   <li>{@link SilenceRules} finds members that do not respond at all ({@code SILENT}). These are
  *       the only rules that ask for a disconnect.
  *   <li>{@link QuorumRules} finds members that may have lost their quorum ({@code NO_QUORUM}), and
- *       schedules watch heartbeats ({@code STALE} if they are unanswered).
+ *       says when watch heartbeats are due ({@code STALE} if they are unanswered).
  *   <li>{@link LagRules} finds members that respond but are not up to date ({@code BEHIND}, or
  *       {@code ISOLATED} in combination with {@code NO_QUORUM}).
  *   <li>Decide whether streams and logins may fail over, which takes more than a verdict.
  * </ol>
- *
- * <p>For example, with the default settings, a frozen follower is probed 100 ms after it was sent a
- * read. At 200 ms it becomes {@code SILENT}, because other members have answered their probes, and
- * the read is retried elsewhere. At 600 ms it is disconnected. {@link SilenceRules} has the details
- * and the exceptions.
  */
 final class Judge {
   /**
@@ -102,7 +97,7 @@ final class Judge {
       boolean isDamaged,
       boolean isDefragmenting,
       boolean isSlow) {
-    boolean lacksQuorum = isLeaderless || ruling.doubtedFor() >= ruling.limits().probeWait();
+    boolean lacksQuorum = isLeaderless || ruling.suspectedFor() >= ruling.limits().probeWait();
     if (ruling.liveness().isSuspect(ruling.limits())) {
       return MemberVerdict.SILENT;
     } else if (isDamaged) {
@@ -215,7 +210,7 @@ final class Judge {
   private static boolean isUndecided(Assessment member) {
     return member.liveness instanceof Liveness.Probed
         || member.life.owed() != Owed.NOTHING
-        || member.doubtedFor >= 0
+        || member.suspectedFor >= 0
         || member.quorum.isLeaderless()
         || member.verdict() == MemberVerdict.STALE;
   }

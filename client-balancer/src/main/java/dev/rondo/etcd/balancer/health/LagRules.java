@@ -15,28 +15,27 @@ import java.util.List;
  * linearizable read, which a member can answer only after it has caught up.
  *
  * <p>Members are compared in rounds. In a round, the client probes all voting members. The round
- * ends at the first tick (every 50 ms) at which at least one member has answered. Members that have
- * not answered by that tick have lost the round (they are "overtaken"). Healthy members normally
- * answer within the same tick, so none of them loses. A member is thus measured against the other
- * members, not against a fixed timeout. If all members are slow, or the client itself is slow, no
- * member counts as lagging.
+ * ends at the first tick at which at least one member has answered. Members that have not answered
+ * by that tick have lost the round (they are "overtaken"). Healthy members normally answer within
+ * the same tick, so none of them loses. A member is thus measured against the other members, not
+ * against a fixed timeout. If all members are slow, or the client itself is slow, no member counts
+ * as lagging.
  *
- * <p>Suppose that a linearizable read is sent to a lagging member. With the default settings:
+ * <p>Suppose that a linearizable read is sent to a lagging member:
  *
  * <ol>
- *   <li>At 100 ms ({@link Limits#lateRead}), the read is overdue, and the client sends the member a
- *       quorum probe.
- *   <li>At 150 ms, that probe is still unanswered, so a round starts.
- *   <li>At 200 ms, another member has answered, and the lagging member has lost the round. That is
- *       not enough, because after a stall of all members, some member has to be the first to
- *       answer. A second round starts.
- *   <li>At 250 ms, the member has lost the second round too, and gets the verdict {@code BEHIND}.
- *       Its streams and linearizable reads fail over, and new calls prefer other members.
+ *   <li>After {@link Limits#lateRead}, the client sends the member a quorum probe.
+ *   <li>At the next tick, that probe is still unanswered, so a round starts.
+ *   <li>One tick later, another member has answered, and the lagging member has lost the round.
+ *       That is not enough, because after a stall of all members, some member has to be the first
+ *       to answer. A second round starts.
+ *   <li>After one more tick, the member has lost the second round too, and gets the verdict {@code
+ *       BEHIND}. Its streams and linearizable reads fail over, and new calls prefer other members.
  * </ol>
  *
- * <p>Other retryable calls start these steps after 500 ms ({@link Limits#lateCall}). If no call is
- * overdue, the client is in less of a hurry: a watch heartbeat, which is itself a quorum probe,
- * starts a round only when it has been unanswered for 100 ms ({@link Limits#lateProbe}).
+ * <p>Other retryable calls start these steps after {@link Limits#lateCall}. If no call is overdue,
+ * the client is in less of a hurry: a watch heartbeat, which is itself a quorum probe, starts a
+ * round only when it has been unanswered for {@link Limits#lateProbe}.
  *
  * <p>These rules never cause a disconnect. The client keeps probing a lagging member, and the
  * verdict ends when the member answers within {@link Limits#lateProbe}. A frozen member loses
@@ -115,7 +114,7 @@ final class LagRules {
    *
    * <p>If the member sends any data after that point, it is alive and only lagging, so constant
    * status probes would be useless. The quorum probe then stops counting as a waiting call until
-   * the member has sent nothing for 2 s ({@link Limits#STALE_AFTER}). Nothing else changes in the
+   * the member has sent nothing for {@link Limits#STALE_AFTER}. Nothing else changes in the
    * meantime: the member can still be {@code BEHIND}, and a real call that waits there still starts
    * the silence check.
    */

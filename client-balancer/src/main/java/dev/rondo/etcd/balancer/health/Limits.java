@@ -8,20 +8,6 @@ import static java.lang.Math.min;
  * fails calls and streams over to another member. {@code Judge} and its rules in the package {@code
  * health} apply most of them. All times are in nanoseconds.
  *
- * <p>For example, suppose that a follower freezes, the client then sends it a read, and the other
- * members keep responding. With the default settings on a local network:
- *
- * <ol>
- *   <li>After 100 ms without data ({@link #quiet}), the client sends the follower a status probe.
- *   <li>When that probe has been unanswered for 100 ms ({@link #probeWait}), the follower gets the
- *       verdict {@code SILENT}, and the read is retried on another member. That is 200 ms after the
- *       read was sent.
- *   <li>When the probe has been unanswered for 500 ms ({@link #disconnect}), the client
- *       disconnects. That is 600 ms after the read was sent. If no other member responds either, or
- *       if the follower still answers gRPC health checks, the client instead disconnects 3 s after
- *       the probe ({@link #fallbackDisconnect}).
- * </ol>
- *
  * <p>The constants are fixed. The instance methods return thresholds that grow with the four
  * measurements in this record, so that a distant or busy cluster is not mistaken for a faulty one.
  * {@code Judge} creates one instance for each member at each {@linkplain #TICK tick}. In the

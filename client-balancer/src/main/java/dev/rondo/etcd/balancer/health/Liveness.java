@@ -102,8 +102,8 @@ sealed interface Liveness {
      * health check, the early disconnect, and when calls are given up.
      *
      * <p>After a stall of all members, one member responds first, and the others need time to
-     * follow. Of the silence before that first response, at most 100 ms ({@link Limits#PROMPT})
-     * therefore count.
+     * follow. Of the silence before that first response, at most {@link Limits#PROMPT} therefore
+     * count.
      *
      * <p>Until another member has responded, the result equals {@code silentFor}. It can then
      * trigger the health check, but the other two steps require a response from another member.

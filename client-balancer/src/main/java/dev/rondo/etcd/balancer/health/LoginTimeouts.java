@@ -14,11 +14,6 @@ import java.util.List;
  * <p>A login costs its member a slow password hash, and can take seconds when a fleet of clients
  * starts. It therefore gets more time than other calls, and the client takes the cheapest step
  * first: a status probe, then a quorum probe, and only then a second login at another member.
- *
- * <p>With the default settings, a frozen member is probed after 300 ms. (The login counts as
- * waiting from the tick at 250 ms, {@link LoginLimits#FIRST_PROBE}. That tick already counts the
- * preceding 50 ms as silence, so the 100 ms of {@link Limits#quiet} end at the next tick.) The
- * login fails over after 1.8 s, or after 4.3 s if the members seem busy.
  */
 final class LoginTimeouts {
   private LoginTimeouts() {}
@@ -44,7 +39,7 @@ final class LoginTimeouts {
    * answered a status probe promptly, because a member that is slow at everything is just busy with
    * other logins.
    */
-  static boolean doubtsQuorum(Assessment member, WaitingRequest login) {
+  static boolean suspectsQuorum(Assessment member, WaitingRequest login) {
     return member.connection.isVoter()
         && member.life.isPromptSince(login.startedAt() + LoginLimits.FIRST_PROBE)
         && member.quorum.sinceSettled() >= login.age();

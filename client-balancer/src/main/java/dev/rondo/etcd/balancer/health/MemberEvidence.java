@@ -59,8 +59,8 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
     /**
      * Estimates the member's current response time. This is the longer of two times: the latest
      * measurement, and how long the current status probe has been unanswered. The measurement is
-     * ignored if the member has answered no status probe for 3 s ({@link Limits#MAX_EVIDENCE_AGE}).
-     * The result is then 0, unless a probe is waiting.
+     * ignored if the member has answered no status probe for {@link Limits#MAX_EVIDENCE_AGE}. The
+     * result is then 0, unless a probe is waiting.
      */
     long presentTime(long now, Ruling latest) {
       long answeredIn = now - probedAt < Limits.MAX_EVIDENCE_AGE ? responseTime : 0;

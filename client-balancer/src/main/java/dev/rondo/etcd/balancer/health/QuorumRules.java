@@ -12,16 +12,16 @@ import java.util.OptionalLong;
 /**
  * Decides when a member has to prove that it is in contact with a quorum. The proof is a quorum
  * probe, which is a linearizable read. These rules send one for two reasons, and never cause a
- * disconnect. All times are for the default settings.
+ * disconnect.
  *
  * <p><b>An overdue write or login.</b> A leader that is partitioned from the cluster still accepts
- * writes, but cannot commit them. Counting from when the write was sent:
+ * writes, but cannot commit them.
  *
  * <ol>
- *   <li>At 250 ms ({@link Limits#overdueWrite}), the client sends the member a quorum probe, unless
+ *   <li>After {@link Limits#overdueWrite}, the client sends the member a quorum probe, unless
  *       another call has shown a quorum there in the meantime, or no other member is connected.
- *   <li>At 350 ms, the probe has been unanswered for {@link Limits#probeWait}, and the member gets
- *       the verdict {@code NO_QUORUM}. If it is the leader, the client holds new writes back.
+ *   <li>When the probe has been unanswered for {@link Limits#probeWait}, the member gets the
+ *       verdict {@code NO_QUORUM}. If it is the leader, the client holds new writes back.
  *   <li>The suspicion ends when the member confirms a quorum. It also ends if the member rejects
  *       the probe, because the member will then reject writes too instead of leaving them
  *       unanswered. The verdict ends with the suspicion, unless the member reports that it has no
@@ -29,19 +29,19 @@ import java.util.OptionalLong;
  * </ol>
  *
  * <p>A member that itself reports that it has no leader gets {@code NO_QUORUM} immediately, without
- * these steps. {@link LoginTimeouts#doubtsQuorum} says when a login causes a quorum probe.
+ * these steps. {@link LoginTimeouts#suspectsQuorum} says when a login causes a quorum probe.
  *
  * <p><b>The watch heartbeat.</b> A watch on keys that do not change looks the same as a watch at a
  * member that has stopped applying changes. The member that serves the watches therefore gets a
- * quorum probe about once a second, unless other calls have shown that it is up to date. If a
- * heartbeat is unanswered for 2 s ({@link Limits#STALE_AFTER}), the member gets the verdict {@code
+ * quorum probe at the heartbeat interval, unless other calls have shown that it is up to date. If a
+ * heartbeat is unanswered for {@link Limits#STALE_AFTER}, the member gets the verdict {@code
  * STALE}. If other members are healthy, {@link LagRules} finds the fault much sooner.
  */
 final class QuorumRules {
   private QuorumRules() {}
 
   static void apply(Assessment member, long heartbeat) {
-    doubt(member);
+    suspectQuorum(member);
     scheduleHeartbeat(member, heartbeat);
   }
 
@@ -50,15 +50,15 @@ final class QuorumRules {
    * not have noticed itself. A confirmed quorum ends the suspicion. So does a rejected probe,
    * because the member will then reject writes too instead of leaving them unanswered.
    */
-  private static void doubt(Assessment member) {
-    long before = member.former.doubtedFor();
+  private static void suspectQuorum(Assessment member) {
+    long before = member.former.suspectedFor();
     boolean canAnswer = member.connection.isFree() && !member.connection.isSaturated();
     if (before >= 0 && member.quorum.sinceSettled() > before + TICK) {
-      member.doubtedFor = before + TICK;
+      member.suspectedFor = before + TICK;
     } else if (canAnswer && member.connection.has(request -> isOverdue(member, request))) {
-      member.doubtedFor = 0;
+      member.suspectedFor = 0;
     }
-    member.wantIf(PROBE_QUORUM, canAnswer && member.doubtedFor >= 0);
+    member.wantIf(PROBE_QUORUM, canAnswer && member.suspectedFor >= 0);
   }
 
   /**
@@ -71,7 +71,7 @@ final class QuorumRules {
       case PLAIN_WRITE, REPEATABLE_WRITE ->
           Math.min(request.waited(), member.quorum.sinceConfirmed()) >= member.limits.overdueWrite()
               && member.isAnyOther(other -> other.connection.isReady());
-      case LOGIN -> LoginTimeouts.doubtsQuorum(member, request);
+      case LOGIN -> LoginTimeouts.suspectsQuorum(member, request);
       default -> false;
     };
   }

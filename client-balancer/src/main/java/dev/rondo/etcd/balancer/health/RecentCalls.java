@@ -11,7 +11,7 @@ public final class RecentCalls {
   private final long[] times; // a ring buffer
   private final AtomicLong count = new AtomicLong();
 
-  public RecentCalls(int capacity) {
+  RecentCalls(int capacity) {
     this.times = new long[capacity];
   }
 
@@ -28,7 +28,7 @@ public final class RecentCalls {
    * Returns the average duration. Until the buffer is full, its empty entries count as 0, so a few
    * slow calls at startup have little weight.
    */
-  public long average() {
+  long average() {
     long sum = 0;
     for (long time : times) {
       sum += time;
@@ -58,7 +58,7 @@ public final class RecentCalls {
    * Returns the second longest duration. The longest is ignored because that call may have been
    * delayed by class loading.
    */
-  public long secondLongest() {
+  long secondLongest() {
     long longest = 0;
     long second = 0;
     for (long time : times) {

@@ -7,7 +7,7 @@ import java.util.Set;
  * The {@link Judge}'s result for one member at one tick: the member's state, and the actions to
  * take. It is also the starting point for the next tick.
  *
- * @param doubtedFor the time since an overdue write or login raised the suspicion that the member
+ * @param suspectedFor the time since an overdue write or login raised the suspicion that the member
  *     has lost its quorum, or -1 if there is no such suspicion
  * @param backoffUntil the time until which TCP may still be waiting to retransmit data that was
  *     lost in an outage; empty if the member has never been silent
@@ -17,7 +17,7 @@ import java.util.Set;
 record Ruling(
     Liveness liveness,
     Lag lag,
-    long doubtedFor,
+    long suspectedFor,
     OptionalLong backoffUntil,
     OptionalLong heartbeatAt,
     Set<WantedAction> actions,

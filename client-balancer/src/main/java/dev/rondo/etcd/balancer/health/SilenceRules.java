@@ -23,67 +23,63 @@ import java.util.OptionalLong;
 
 /**
  * Detects members that have stopped responding although their TCP connection is still open, and
- * decides when to disconnect from them.
+ * decides when to disconnect from them. {@code JudgeTest} has the resulting times for each case
+ * below.
  *
  * <h2>A frozen member</h2>
  *
  * <p>Suppose that a follower freezes, the client then sends it a call, and the other members are
- * healthy. With the default settings on a local network, and counting from that call:
+ * healthy:
  *
  * <ol>
- *   <li>At 100 ms ({@link Limits#quiet}), no data has arrived, so the client sends the follower a
- *       status probe.
- *   <li>At 150 ms, the client probes the other members too. Their responses prove that the client's
- *       own machine and network are working.
- *   <li>At 200 ms, the probe has been unanswered for {@link Limits#probeWait} and another member
- *       has responded. The follower gets the verdict {@code SILENT}: it gets no new calls, and its
+ *   <li>After {@link Limits#quiet} without data, the client sends the follower a status probe.
+ *   <li>One tick later, the client probes the other members too. Their responses prove that the
+ *       client's own machine and network are working.
+ *   <li>When the probe has been unanswered for {@link Limits#probeWait} and another member has
+ *       responded, the follower gets the verdict {@code SILENT}: it gets no new calls, and its
  *       streams and retryable calls fail over. The client also sends it a gRPC health check.
- *   <li>At 600 ms, the probe has been unanswered for {@link Limits#disconnect} (500 ms), and the
- *       health check is unanswered too. The client disconnects.
+ *   <li>When the probe has been unanswered for {@link Limits#disconnect}, and the health check is
+ *       unanswered too, the client disconnects.
  * </ol>
  *
  * <p>Any data from the member, other than a health check response, resets these steps.
  *
  * <p>The client waits longer before step 4 than before step 3, because a needless disconnect costs
  * more than a needless failover. A read that fails over is only repeated, whereas a disconnect can
- * make writes fail with an unknown outcome.
- *
- * <p>With a long round-trip time, step 4 can come first, because step 3 waits for three round trips
- * and step 4 for only two. For example, if the frozen member is 400 ms away and another member is
- * near, the client disconnects 800 ms after the probe, whereas {@code SILENT} would take 1.2 s. The
- * disconnect itself then makes the streams and retryable calls fail over.
+ * make writes fail with an unknown outcome. Step 3 waits for more round trips, though, so for a
+ * distant member step 4 can come first. The disconnect itself then makes the streams and retryable
+ * calls fail over.
  *
  * <h2>When the disconnect comes later</h2>
  *
  * <p>In the following cases, the member may not be frozen, or there is no hurry. The client then
- * waits until the probe has been unanswered for {@link Limits#fallbackDisconnect} (3 s), which in
- * the example above is 3.1 s after the call:
+ * waits until the probe has been unanswered for {@link Limits#fallbackDisconnect}:
  *
  * <ul>
  *   <li>No other member responds, or no other member is connected. The fault may be on the client's
  *       side, so the member does not get the verdict {@code SILENT} either.
  *   <li>The member answers health checks with {@code SERVING}. etcd answers those from memory,
  *       whereas a status probe has to wait for the disk, so the member is alive and probably has a
- *       slow disk. It is still {@code SILENT} from 200 ms. (If it answers {@code NOT_SERVING} while
+ *       slow disk. It still becomes {@code SILENT}. (If it answers {@code NOT_SERVING} while
  *       another member responds, the client disconnects immediately.)
  *   <li>The network may be saturated by a large response or by the client's own overdue requests.
  *   <li>The member was probed only for comparison (step 2) or after an election, and owes no other
  *       response. Nothing is waiting there, so an early disconnect would not speed up any call. If
- *       a call does arrive, the 500 ms of step 4 count from then.
+ *       a call does arrive, the wait of step 4 counts from then.
  * </ul>
  *
  * <p>Time in which the connection's event loop was blocked also postpones the disconnect, up to the
- * same 3 s. If large requests were sent before the probe, their estimated transfer time is added to
- * all waits that follow the probe. The waits also grow with the round-trip time.
+ * same limit. If large requests were sent before the probe, their estimated transfer time is added
+ * to all waits that follow the probe.
  *
  * <h2>New plain writes</h2>
  *
  * <p>A member that is not {@code SILENT} still gets calls, and that includes every member while the
  * client's own network is down. But a plain write that has been sent into a dead connection ends
- * with an unknown outcome. So once the probe has been unanswered for 500 ms, the client holds new
- * plain writes back, whether or not other members respond. It does not do so if the member has
- * answered a health check, because the connection then works, and holding the writes would only
- * make them miss the member's next disk write.
+ * with an unknown outcome. So once the probe has been unanswered for {@link Limits#disconnect}, the
+ * client holds new plain writes back, whether or not other members respond. It does not do so if
+ * the member has answered a health check, because the connection then works, and holding the writes
+ * would only make them miss the member's next disk write.
  *
  * <h2>What starts the check</h2>
  *
@@ -94,12 +90,10 @@ import java.util.OptionalLong;
  * <ul>
  *   <li><b>The member only serves watches.</b> An open watch is not owed a response, because its
  *       keys may simply not change. The steps begin when a watch heartbeat has been unanswered for
- *       800 ms, so the client disconnects 1.4 s after that heartbeat, or up to about 2.5 s after
- *       the freeze. {@link LagRules} has usually moved the watches 200 ms after the heartbeat.
- *   <li><b>The connection is idle.</b> It gets a status probe once a minute, which takes the place
- *       of step 1. A freeze can thus go unnoticed for about a minute. A separate timer sends this
- *       probe, so the 500 ms of step 4 count only from the next tick, 50 ms later. The client
- *       therefore disconnects 550 ms after the probe.
+ *       {@link Limits#SILENT_QUORUM_PROBE}. {@link LagRules} has usually made the watches fail over
+ *       by then.
+ *   <li><b>The connection is idle.</b> The status probe that keeps the connection warm takes the
+ *       place of step 1. A freeze can thus go unnoticed for {@link Limits#IDLE}.
  * </ul>
  *
  * <h2>Calls that outlast the disconnect</h2>
@@ -117,9 +111,9 @@ import java.util.OptionalLong;
  *
  * <ul>
  *   <li>At a frozen follower, or at a leader that only this client cannot reach, plain writes end
- *       1.7 s after the first of them was sent.
- *   <li>If no member responded for the first 4 s, they end after about 9.5 s, because TCP's
- *       retransmissions are far apart by then.
+ *       after the retransmissions.
+ *   <li>If at first no member responded, plain writes end later, because TCP's retransmissions are
+ *       far apart by then.
  *   <li>At a frozen leader, writes wait until the other members have elected a new leader.
  *   <li>At a member that keeps answering health checks, each answer restarts the count, so the
  *       calls can wait until their own deadlines. ({@code CallFailover} still gives up a write one

@@ -72,8 +72,9 @@ public final class StreamFreshness {
 
   /**
    * Records that the network is busy with responses to calls. Events may be queued behind those
-   * responses, so a new confirmation that the member is up to date takes effect 500 ms later.
-   * Confirmations that arrive meanwhile have to wait for a delay of their own.
+   * responses, so a new confirmation that the member is up to date takes effect only after {@link
+   * Limits#BACKLOG_PAUSE}. Confirmations that arrive meanwhile have to wait for a delay of their
+   * own.
    *
    * <p>If the confirmation is the first after a stall ({@link Limits#STALL}), events may be queued
    * for seconds, so the delay is extended. It then ends as soon as the network is free again, or

@@ -91,9 +91,9 @@ public final class StreamProgress {
    * the lag began.
    *
    * <p>The result is the longer of two times: the time since the stream last advanced, and the
-   * duration of the lag minus {@link Limits#STALE_AFTER}. A stream that keeps advancing thus gets 2
-   * s to catch up, because this client may be the bottleneck. An expected message gets 2 s too,
-   * because the member may be busy scanning its history.
+   * duration of the lag minus {@link Limits#STALE_AFTER}. A stream that keeps advancing thus gets
+   * that long to catch up, because this client may be the bottleneck. An expected message gets the
+   * same time, because the member may be busy scanning its history.
    */
   public long stuckFor() {
     long lagging = behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE_AFTER);

@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock that ticks, normally every 50 ms, while a response is outstanding, and is suspended
- * otherwise. Waiting times are measured by counting its ticks. A tick that fires more than one
- * interval late is not counted, because this process evidently got no CPU time, so a missing
- * response proves nothing about the server.
+ * A clock that ticks while a response is outstanding, and is suspended otherwise. Waiting times are
+ * measured by counting its ticks. A tick that fires more than one interval late is not counted,
+ * because this process evidently got no CPU time, so a missing response proves nothing about the
+ * server.
  *
  * <p>In a process that is permanently short of CPU time, every tick can be late. So of several late
  * ticks in a row, every second one is counted. The process has run between the two ticks, and has
@@ -49,7 +49,7 @@ public final class TickClock {
 
     /**
      * Returns the length of the next tick. {@code LatencyMonitor} uses shorter ticks on its own
-     * clock, because a read can be overdue after only 10 ms.
+     * clock, because a read can be overdue much sooner.
      */
     default long tickLength() {
       return TICK;

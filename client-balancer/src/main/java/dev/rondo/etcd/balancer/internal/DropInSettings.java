@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * ordinary client. For the same reason, a drop-in connection waits for host names that do not exist
  * yet, and follows a new cluster ID even if its endpoints lead to only one member.
  *
- * @param patience how long the client waits for an unresponsive member. This timeout applies to
- *     drop-in calls that were sent to the member and cannot be retried. It also determines when the
- *     member counts as unreachable.
+ * @param silenceTimeout how long the client waits for an unresponsive member. This timeout applies
+ *     to drop-in calls that were sent to the member and cannot be retried. It also determines when
+ *     the member counts as unreachable.
  * @param keepWarm the interval at which an idle TCP connection is probed. It applies only if it is
  *     shorter than the usual interval.
  * @param authority the HTTP/2 authority for all requests, or null to use each endpoint's own
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     the call may be retried.
  */
 public record DropInSettings(
-    Duration patience,
+    Duration silenceTimeout,
     Duration keepWarm,
     @Nullable String authority,
     Function<Scheduler, Predicate<Code>> retryLimit) {}

@@ -91,7 +91,7 @@ final class CallFailover {
             && !connection.isReceiving();
     for (AttemptStream call : connection.attempts()) {
       Token awaited = call.awaitedToken();
-      connection.doubt(awaited);
+      connection.suspectToken(awaited);
       if (awaited != null && awaited.isHanging()) {
         call.evict(VOID_TOKEN);
       } else if (call.attempt().isLost()) {

@@ -49,9 +49,9 @@ public final class ClusterAdmission {
   private static final Logger log = ConnectionLog.get();
 
   /**
-   * How long the vote waits for the other endpoints after the first member has reported, in ticks
-   * of 50 ms. The wait is counted tick by tick, so that a process pause, such as a long garbage
-   * collection, uses up only one tick and not the whole wait.
+   * How long the vote waits for the other endpoints after the first member has reported, in ticks.
+   * The wait is counted tick by tick, so that a process pause, such as a long garbage collection,
+   * uses up only one tick and not the whole wait.
    */
   private static final int VOTE_TICKS = 10;
 

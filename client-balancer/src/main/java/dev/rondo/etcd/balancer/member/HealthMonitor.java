@@ -99,7 +99,7 @@ public final class HealthMonitor {
    * Returns whether a write is in flight on any connection, including a connection whose member has
    * been disconnected.
    */
-  public boolean hasWrites() {
+  boolean hasWrites() {
     return members.stream().anyMatch(member -> member.connection().has(AttemptStream::isWrite));
   }
 

@@ -131,7 +131,7 @@ public final class MemberProber {
    * Like {@link #leader}, but also starts a login if the status needs a token and the client has
    * none.
    */
-  public void statusWithLogin() {
+  void statusWithLogin() {
     if (needsTokenForStatus()) {
       sender.timers.scheduler().execute(sender.credentials::logInUnlessLoggedIn);
     }
@@ -238,7 +238,7 @@ public final class MemberProber {
    * Sends a gRPC health check, to find out whether the member's process still responds while a
    * status probe is overdue.
    */
-  public void healthCheck() {
+  void healthCheck() {
     health.liveness().healthCheckStarted();
     sender.send(
         ProbeRequest.HEALTH_CHECK,

@@ -63,7 +63,7 @@ public record MemberReport(
    * Returns this report without the member ID and the learner flag. The rest also holds behind an
    * L7 load balancer, where the next request may reach any member.
    */
-  public MemberReport ofAnyMember() {
+  MemberReport ofAnyMember() {
     return new MemberReport(clusterId, 0, term, leaderId, false, version, clusterVersion, alarms);
   }
 
@@ -79,7 +79,7 @@ public record MemberReport(
    * Returns whether {@code earlier} is from the same member and has a higher Raft term. A member's
    * term only goes back when etcd is restored from a backup.
    */
-  public boolean hasGoneBackFrom(@Nullable MemberReport earlier) {
+  boolean hasGoneBackFrom(@Nullable MemberReport earlier) {
     return earlier != null
         && memberId != 0
         && memberId == earlier.memberId

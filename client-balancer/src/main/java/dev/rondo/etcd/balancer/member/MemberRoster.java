@@ -30,7 +30,7 @@ public final class MemberRoster {
    * Returns whether the list comes from {@code etcd grpc-proxy}, which lists itself as a member
    * without an ID.
    */
-  public boolean isOfProxy() {
+  boolean isOfProxy() {
     return voters.contains(0L);
   }
 

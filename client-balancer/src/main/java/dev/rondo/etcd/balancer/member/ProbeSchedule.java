@@ -140,7 +140,7 @@ public final class ProbeSchedule {
    * left out during the short times in which an election or a wave of logins explains the delay.
    */
   private void checkToken(ConnectedMember member) {
-    Token suspected = member.connection().takeDoubtedToken();
+    Token suspected = member.connection().takeSuspectedToken();
     boolean isExplained = leaders.mayBeElecting() || member.health().mayBeHashing();
     if (suspected != null && member.canConfirm() && !isExplained) {
       member.tokenCheck().start(suspected);

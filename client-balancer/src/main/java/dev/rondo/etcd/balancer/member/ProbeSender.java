@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Callers receive the responses in gRPC's synchronization context. The requests are started
  * outside that context, because starting a request runs the application's interceptors.
  */
-public final class ProbeSender {
+final class ProbeSender {
   final EndpointConnection connection;
   final ProbeCredentials credentials;
   final ContextTimers timers;
@@ -38,7 +38,7 @@ public final class ProbeSender {
   private final Scheduler scheduler;
   private volatile long answeredAt;
 
-  public ProbeSender(EndpointConnection connection, ProbeChannel shared, ContextTimers timers) {
+  ProbeSender(EndpointConnection connection, ProbeChannel shared, ContextTimers timers) {
     this.connection = connection;
     this.credentials = shared.credentials();
     this.timers = timers;
@@ -54,7 +54,7 @@ public final class ProbeSender {
   }
 
   /** Returns the highest revision that the client has seen in any response from the cluster. */
-  public long latestRevision() {
+  long latestRevision() {
     return shared.store().latest().revision();
   }
 
@@ -63,7 +63,7 @@ public final class ProbeSender {
    * {@link #latestRevision}, whichever is higher, to {@code then}. If the request fails, {@code
    * then} is not called.
    */
-  public void readRevision(LongConsumer then) {
+  void readRevision(LongConsumer then) {
     send(
         ProbeRequest.EMPTY_TXN,
         null,
@@ -78,7 +78,7 @@ public final class ProbeSender {
   /**
    * Tells the liveness check to expect data from the member, even though no call is waiting there.
    */
-  public void expectResponse() {
+  void expectResponse() {
     connection.health().liveness().expectResponse();
   }
 
@@ -90,7 +90,7 @@ public final class ProbeSender {
    * the client sends two probes between retries. Without these requests, every retry would reach
    * the same member. Called on any thread.
    */
-  public void advanceLoadBalancer() {
+  void advanceLoadBalancer() {
     int turns = connection.health().isL7LoadBalancer() ? scheduler.random().nextInt(3) : 0;
     for (int i = 0; i < turns; i++) {
       scheduler.execute(
@@ -215,7 +215,7 @@ public final class ProbeSender {
     } else if (response.result() == ProbeResult.ANSWERED) {
       token.acceptedBy(connection.member());
     } else if (response.result() == ProbeResult.TIMED_OUT) {
-      connection.doubt(token);
+      connection.suspectToken(token);
     }
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At most one probe is in flight. Runs in gRPC's synchronization context.
  */
-public final class QuorumProber {
+final class QuorumProber {
 
   private final ConnectedMember member;
   private final ProbeSender sender;
@@ -39,7 +39,7 @@ public final class QuorumProber {
     this.faultProbes = new Budget(L7Limits.PROBES, health.clock()::nanoTime);
   }
 
-  public void probe() {
+  void probe() {
     if (member.canConfirm() && !isInFlight) {
       send(ProbeRequest.READ, sender.credentials.mayUseCertificateAsUser() ? sender.token() : null);
     }
@@ -49,7 +49,7 @@ public final class QuorumProber {
    * Like {@link #probe}, but limited by a budget. Used while a request is overdue behind an L7 load
    * balancer, which can last for a long time.
    */
-  public void lookForFault() {
+  void lookForFault() {
     if (!isInFlight && faultProbes.trySpend()) {
       probe();
     }
@@ -72,7 +72,7 @@ public final class QuorumProber {
    * show up as failed requests in etcd's metrics. They continue after a disconnect, for as long as
    * stranded watches keep the connection open.
    */
-  public void heartbeat() {
+  void heartbeat() {
     if (!sender.connection.isOpen() || !member.isVoter() || isInFlight) {
       return;
     }

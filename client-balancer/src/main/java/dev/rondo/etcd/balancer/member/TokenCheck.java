@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Runs in gRPC's synchronization context.
  */
-public final class TokenCheck {
+final class TokenCheck {
   private final ProbeSender sender;
   private final ContextTimers timers;
   private @Nullable Run running;
   private long nextAt;
 
-  public TokenCheck(ProbeSender sender) {
+  TokenCheck(ProbeSender sender) {
     this.sender = sender;
     this.timers = sender.timers;
     this.nextAt = timers.scheduler().nanoTime();
@@ -46,7 +46,7 @@ public final class TokenCheck {
    *
    * @param needsRequest false if a status probe with the token is going to be sent anyway
    */
-  public void introduce(boolean needsRequest) {
+  void introduce(boolean needsRequest) {
     Token token = sender.token();
     if (token == null || !token.isSimple()) {
       return;
@@ -61,7 +61,7 @@ public final class TokenCheck {
    * Starts checking whether this token makes requests hang, unless a check is running or has just
    * finished.
    */
-  public void start(Token token) {
+  void start(Token token) {
     if (!sender.credentials.isDiscarded(token)
         && running == null
         && timers.scheduler().nanoTime() - nextAt >= 0) {

@@ -34,7 +34,7 @@ public final class RoutingRules {
    * Returns whether new attempts may start at a member with this verdict. If no member qualifies,
    * attempts wait.
    */
-  public static boolean mayStart(MemberVerdict verdict) {
+  static boolean mayStart(MemberVerdict verdict) {
     return verdict != MemberVerdict.SILENT && verdict != MemberVerdict.NOT_CONNECTED;
   }
 

@@ -338,8 +338,8 @@ public final class AttemptStream extends ClientStreamTracer {
   /**
    * Evicts a long-lived stream, except for its stranded watches. A watch is stranded if etcd has
    * compacted the revision from which it would resume, so that a failover would end it. Only the
-   * stream's owner can tell which watches those are, so this method urges the owner once a second
-   * to fail over all that it can. Must be called at each tick until the stream has ended.
+   * stream's owner can tell which watches those are, so this method urges the owner repeatedly to
+   * fail over all that it can. Must be called at each tick until the stream has ended.
    */
   public void evictUnlessStranded(Status why) {
     MonitoredStream stream = attempt.monitoredStream();
@@ -455,7 +455,7 @@ public final class AttemptStream extends ClientStreamTracer {
     if (FailureReason.isProxyError(status)) {
       health.liveness().expectResponse();
     } else if (!isEndedByMember && isUnanswered() && attempt.evictionReason() == null) {
-      connection.doubt(attempt.token());
+      connection.suspectToken(attempt.token());
     }
     if (status.isOk()) {
       reportSuccess();

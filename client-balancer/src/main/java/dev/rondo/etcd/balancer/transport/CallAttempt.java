@@ -72,7 +72,7 @@ public final class CallAttempt {
   private final PickRequest request;
   private final Kind kind;
   private final @Nullable PendingWrite write;
-  private final @Nullable Duration patience;
+  private final @Nullable Duration silenceTimeout;
   private final AtomicReference<Pick> pick = new AtomicReference<>(Pick.NEW);
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private Runnable onEventLoopEnded = () -> {}; // set together with call
@@ -95,13 +95,16 @@ public final class CallAttempt {
    * @param kind the kind of request
    * @param write detects whether the cluster has lost the request; null if the attempt never counts
    *     as lost
-   * @param patience how long the member may be silent before the client gives up an attempt that
-   *     {@linkplain #waitsForResponse keeps waiting after a disconnect}. If null, the attempt waits
-   *     until other members show that the cluster works without that member
+   * @param silenceTimeout how long the member may be silent before the client gives up an attempt
+   *     that {@linkplain #waitsForResponse keeps waiting after a disconnect}. If null, the attempt
+   *     waits until other members show that the cluster works without that member
    */
   public CallAttempt(
-      PickRequest request, Kind kind, @Nullable PendingWrite write, @Nullable Duration patience) {
-    this.patience = patience;
+      PickRequest request,
+      Kind kind,
+      @Nullable PendingWrite write,
+      @Nullable Duration silenceTimeout) {
+    this.silenceTimeout = silenceTimeout;
     this.request = request;
     this.kind = kind;
     this.write = write;
@@ -395,11 +398,11 @@ public final class CallAttempt {
     return kind == Kind.WRITE
         || kind == Kind.LOGIN
         || kind == Kind.DOWNLOAD
-        || (kind == Kind.READ && patience != null && request.pinned() != null);
+        || (kind == Kind.READ && silenceTimeout != null && request.pinned() != null);
   }
 
-  @Nullable Duration patience() {
-    return patience;
+  @Nullable Duration silenceTimeout() {
+    return silenceTimeout;
   }
 
   /** Cancels the gRPC call and records the reason, so that the call can be retried elsewhere. */

@@ -87,7 +87,7 @@ public final class EndpointConnection {
   private volatile Runnable onOtherCluster = () -> {};
   private final AtomicInteger responsesToRuleOutL7 = new AtomicInteger();
   private final AtomicInteger foreignResponsesInARow = new AtomicInteger();
-  private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
+  private final AtomicReference<@Nullable Token> suspectedToken = new AtomicReference<>();
   private volatile long firstMemberId; // from the first response that has one; 0 until then
   private volatile long firstClusterId; // from the first response that has one; 0 until then
   private volatile long term; // the highest Raft term in any response
@@ -418,18 +418,19 @@ public final class EndpointConnection {
    * whether the token is the cause. Only a simple token (etcd's default kind) can make a request
    * hang, so other tokens are ignored. Called on any thread.
    */
-  public void doubt(@Nullable Token token) {
+  public void suspectToken(@Nullable Token token) {
     if (token != null && token.isSimple()) {
-      doubtedToken.set(token);
+      suspectedToken.set(token);
       health.clock().start();
     }
   }
 
   /**
-   * Returns and clears the last token that {@link #doubt} has recorded, or null if there is none.
+   * Returns and clears the last token that {@link #suspectToken} has recorded, or null if there is
+   * none.
    */
-  public @Nullable Token takeDoubtedToken() {
-    return doubtedToken.getAndSet(null);
+  public @Nullable Token takeSuspectedToken() {
+    return suspectedToken.getAndSet(null);
   }
 
   /** Returns whether a response has been arriving for so long that the network may be saturated. */
@@ -698,11 +699,11 @@ public final class EndpointConnection {
     if (!isUnresponsive || !attempt.waitsForResponse() || attempt.evictionReason() != null) {
       return false;
     }
-    Duration patience = attempt.patience();
-    if (patience == null) {
+    Duration silenceTimeout = attempt.silenceTimeout();
+    if (silenceTimeout == null) {
       return !(attempt.isWrite() ? health.isBypassed() : health.wants(WantedAction.GIVE_UP_CALLS));
     }
-    return !health.isSilentFor(patience)
+    return !health.isSilentFor(silenceTimeout)
         || (attempt.kind() == CallAttempt.Kind.LOGIN && !health.wants(WantedAction.GIVE_UP_CALLS));
   }
 

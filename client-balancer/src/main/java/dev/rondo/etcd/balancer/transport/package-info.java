@@ -15,7 +15,7 @@
  *       request has been sent and when data arrives.
  *   <li>If the member turns out to be faulty, the package {@code member} <em>evicts</em> the
  *       attempt: it cancels the attempt, so that the call can be retried on another member. The
- *       monitor runs every 50 ms (one <em>tick</em>).
+ *       monitor runs at a fixed interval, called a <em>tick</em>.
  * </ol>
  *
  * <p>{@code FailureReason} interprets gRPC's statuses for broken connections and for servers that

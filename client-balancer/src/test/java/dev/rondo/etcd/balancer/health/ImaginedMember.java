@@ -88,7 +88,7 @@ final class ImaginedMember {
           new Ruling(
               ruling.liveness(),
               new Lag.Overtaken(awaitedAt),
-              ruling.doubtedFor(),
+              ruling.suspectedFor(),
               ruling.backoffUntil(),
               ruling.heartbeatAt(),
               ruling.actions(),
