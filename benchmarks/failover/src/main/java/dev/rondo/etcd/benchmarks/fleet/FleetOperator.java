@@ -8,9 +8,11 @@ import dev.rondo.etcd.cluster.auth.AuthClient;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -22,6 +24,7 @@ final class FleetOperator implements AutoCloseable {
   static final String ROOT = "root";
 
   private static final int SETTINGS = 20;
+  private static final int MAX_READ_PAUSE_MILLIS = 20;
   private static final String VALUE = "v".repeat(100);
   private static final Duration WRITE_LIMIT = Duration.ofMinutes(5);
 
@@ -66,6 +69,21 @@ final class FleetOperator implements AutoCloseable {
     etcd.kv()
         .with(call -> call.idempotent(true).timeout(WRITE_LIMIT))
         .put(FleetWorkload.MARKER, phase.name());
+  }
+
+  /**
+   * Makes linearizable reads with random pauses, so that they meet every part of a second equally
+   * often. Returns their durations in milliseconds, in ascending order.
+   */
+  List<Double> readFor(Duration time) throws InterruptedException {
+    List<Double> durations = new ArrayList<>();
+    for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
+      Thread.sleep(ThreadLocalRandom.current().nextInt(MAX_READ_PAUSE_MILLIS));
+      long start = System.nanoTime();
+      etcd.kv().get(FleetWorkload.MARKER);
+      durations.add((System.nanoTime() - start) / 1e6);
+    }
+    return durations.stream().sorted().toList();
   }
 
   int registrations() {

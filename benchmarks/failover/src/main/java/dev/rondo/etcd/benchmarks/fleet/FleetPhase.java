@@ -4,6 +4,7 @@ package dev.rondo.etcd.benchmarks.fleet;
 enum FleetPhase {
   START("all start at once"),
   IDLE("idle"),
+  READS("idle, while another client reads"),
   LEADER("the leader is killed"),
   RESTART("the cluster restarts");
 
@@ -15,6 +16,10 @@ enum FleetPhase {
 
   String title() {
     return title;
+  }
+
+  boolean isIdle() {
+    return this == IDLE || this == READS;
   }
 
   boolean isFault() {

@@ -22,7 +22,7 @@ final class FleetSettings {
         --clients=NAME,NAME     Rondo, jetcd; both by default
         --heartbeat-millis=N    adds Rondo with this heartbeat
         --liveness-millis=N     adds Rondo with this for both times of liveness(...), and so for its heartbeat if over 1 s
-        --phases=NAME,NAME      start, idle, leader, restart; all by default, and start in any case
+        --phases=NAME,NAME      start, idle, reads, leader, restart; all by default, and start in any case
         --idle-seconds=10       how long the fleet idles
         --phase-seconds=15      how long the other phases last at least; with less, leases cannot expire in them
         --limit-seconds=60      when a fleet that is not at work is given up
@@ -77,6 +77,6 @@ final class FleetSettings {
   }
 
   Duration leastLength(FleetPhase phase) {
-    return Duration.ofSeconds(phase == FleetPhase.IDLE ? idleSeconds : phaseSeconds);
+    return Duration.ofSeconds(phase.isIdle() ? idleSeconds : phaseSeconds);
   }
 }

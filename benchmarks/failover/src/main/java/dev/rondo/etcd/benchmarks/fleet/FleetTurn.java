@@ -5,6 +5,7 @@ import dev.rondo.etcd.benchmarks.instances.WorkerUsage;
 import dev.rondo.etcd.testing.Polling;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Leads one fleet through its phases. */
@@ -46,6 +47,8 @@ final class FleetTurn {
       operator.mark(phase);
     }
     Duration marked = since(start);
+    List<Double> readMillis =
+        phase == FleetPhase.READS ? operator.readFor(settings.leastLength(phase)) : List.of();
     Optional<Duration> atWork = awaitEnd(phase, start);
     ClusterReading etcd = cluster.read().since(etcdBefore);
     WorkerUsage after = usage();
@@ -56,13 +59,14 @@ final class FleetTurn {
         operator.takeLosses(),
         etcd,
         after.cpu().minus(before.cpu()),
-        after.peakThreads());
+        after.peakThreads(),
+        readMillis);
   }
 
   private void begin(FleetPhase phase) throws InterruptedException {
     switch (phase) {
       case START -> worker.tell("start " + size);
-      case IDLE -> {}
+      case IDLE, READS -> {}
       case LEADER -> cluster.killLeader();
       case RESTART -> cluster.restart();
     }
@@ -84,8 +88,7 @@ final class FleetTurn {
 
   private boolean areAtWork(int clients, FleetPhase phase) throws IOException {
     return operator.registrations() == clients
-        && (phase == FleetPhase.IDLE
-            || Integer.parseInt(worker.ask("confirmed " + phase)) == clients);
+        && (phase.isIdle() || Integer.parseInt(worker.ask("confirmed " + phase)) == clients);
   }
 
   private WorkerUsage usage() throws IOException {

@@ -29,7 +29,11 @@ final class PhaseTable {
 
   String markdown() {
     var table = new MarkdownTable(List.of(""), roundsByClient.keySet());
-    if (phase != FleetPhase.IDLE) {
+    if (phase == FleetPhase.READS) {
+      addRow(table, "median read, ms", "%.1f", round -> percentile(round.readMillis(), 50));
+      addRow(table, "99th percentile, ms", "%.1f", round -> percentile(round.readMillis(), 99));
+    }
+    if (!phase.isIdle()) {
       addRow(table, "all at work, s", "%.1f", PhaseTable::atWork);
     }
     if (phase.isFault()) {
@@ -45,6 +49,10 @@ final class PhaseTable {
 
   private static double atWork(PhaseFigures round) {
     return round.atWork().map(PhaseTable::seconds).orElse(Double.POSITIVE_INFINITY);
+  }
+
+  private static double percentile(List<Double> sorted, int percent) {
+    return sorted.get(sorted.size() * percent / 100);
   }
 
   private void addCosts(MarkdownTable table) {

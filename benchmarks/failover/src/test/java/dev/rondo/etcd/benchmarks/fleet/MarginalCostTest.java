@@ -36,6 +36,13 @@ class MarginalCostTest {
         new ClusterReading(
             Map.of(1L, new ProcessReading(cpuSeconds, Map.of("Range", requests), 1)), 0);
     return new PhaseFigures(
-        Duration.ofSeconds(seconds), Duration.ZERO, Optional.empty(), 0, etcd, Duration.ZERO, 0);
+        Duration.ofSeconds(seconds),
+        Duration.ZERO,
+        Optional.empty(),
+        0,
+        etcd,
+        Duration.ZERO,
+        0,
+        List.of());
   }
 }
