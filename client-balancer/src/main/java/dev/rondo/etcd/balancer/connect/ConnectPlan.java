@@ -241,6 +241,7 @@ final class ConnectPlan {
   void lookupAnswered(List<SocketAddress> addresses) {
     lookupEnded();
     drop(entry -> entry.isLastKnown && !addresses.contains(entry.address));
+    waiting.removeIf(entry -> !addresses.contains(entry.address)); // they would delay a spare try
     entries().forEach(entry -> entry.isLastKnown = false);
     add(addresses, /* areLastKnown= */ false);
     isAnswered = true;

@@ -173,7 +173,7 @@ final class KnownHost {
         scheduler.every(
             Duration.ofNanos(ConnectLimits.DNS_FAILING_AFTER), Runnable::run, this::check);
     private volatile @Nullable LookupResult result;
-    private volatile long nextStepBy = startedAt;
+    private final AtomicInteger checksLeft = new AtomicInteger(1); // until the next step is lost
 
     void start() {
       try {
@@ -192,10 +192,7 @@ final class KnownHost {
       try {
         step.run();
       } finally { // the step may have sent queries, and the step after them needs a thread again
-        nextStepBy =
-            scheduler.nanoTime()
-                + ConnectLimits.DNS_LOOKUP_TIMEOUT
-                + ConnectLimits.DNS_FAILING_AFTER;
+        checksLeft.set(ConnectLimits.DNS_WATCHDOG_CHECKS);
         runningSteps.decrementAndGet();
       }
     }
@@ -231,7 +228,7 @@ final class KnownHost {
     private boolean isLost() {
       return channel.settings().environment() == null // a simulated lookup has no steps
           && runningSteps.get() == 0
-          && scheduler.nanoTime() - nextStepBy > 0;
+          && checksLeft.decrementAndGet() <= 0;
     }
   }
 }

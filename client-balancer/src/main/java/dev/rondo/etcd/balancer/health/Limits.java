@@ -820,8 +820,11 @@ public record Limits(
      */
     public static final long HEARTBEAT_SLOT = millis(100);
 
-    /** The number of heartbeat slots among which the clients of a fleet spread out. */
-    public static final int HEARTBEAT_SLOTS = 10;
+    /** The fewest slots per heartbeat interval. A short interval gets slots that are closer. */
+    public static final int MIN_HEARTBEAT_SLOTS = 10;
+
+    /** The average time after which a client whose heartbeat was postponed returns to its slot. */
+    public static final long RETURN_TO_SLOT = millis(10_000);
 
     /** The wall clock's imprecision that does not make a heartbeat miss its slot. */
     public static final long CLOCK_TOLERANCE = millis(5);
@@ -1007,6 +1010,13 @@ public record Limits(
 
     /** The timeout of all queries of one lookup. It allows for one lost datagram. */
     public static final long DNS_LOOKUP_TIMEOUT = 2 * DNS_QUERY_TIMEOUT;
+
+    /**
+     * The number of watchdog checks after which a lookup whose queries should have ended is lost.
+     * Checks are counted instead of time, so that a process pause uses up only one of them.
+     */
+    public static final int DNS_WATCHDOG_CHECKS =
+        (int) (DNS_LOOKUP_TIMEOUT / DNS_FAILING_AFTER) + 3;
 
     /**
      * The delay before a failed lookup is repeated in the background. Without these lookups, an

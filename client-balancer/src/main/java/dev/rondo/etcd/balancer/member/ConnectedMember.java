@@ -185,6 +185,14 @@ public final class ConnectedMember {
   }
 
   /**
+   * Returns whether a status request is likely to succeed: the last one did, or it failed for a
+   * temporary reason and the client has a token.
+   */
+  boolean mayShowStatus() {
+    return hasLeaderInfo() || (report != null && !isStatusDenied && sender.token() != null);
+  }
+
+  /**
    * Returns whether the client has read this member's status, and has not been denied permission to
    * read it since.
    */

@@ -2,11 +2,13 @@ package dev.rondo.etcd.balancer.member;
 
 import static dev.rondo.etcd.balancer.health.Limits.ProbeLimits.CLOCK_TOLERANCE;
 import static dev.rondo.etcd.balancer.health.Limits.ProbeLimits.HEARTBEAT_SLOT;
-import static dev.rondo.etcd.balancer.health.Limits.ProbeLimits.HEARTBEAT_SLOTS;
+import static dev.rondo.etcd.balancer.health.Limits.ProbeLimits.MIN_HEARTBEAT_SLOTS;
+import static dev.rondo.etcd.balancer.health.Limits.ProbeLimits.RETURN_TO_SLOT;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.rondo.etcd.balancer.health.Limits;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
-import java.time.temporal.ChronoField;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,18 +23,19 @@ import org.jspecify.annotations.Nullable;
  * interval after the previous heartbeat.
  */
 final class HeartbeatSlots {
-  /** The time after which the slots repeat: one second. */
-  private static final long CYCLE = HEARTBEAT_SLOTS * HEARTBEAT_SLOT;
-
   private final Scheduler scheduler;
   private final long interval;
+  private final long slot; // the distance between two slots
+  private final long cycle; // the interval in whole slots, after which the client's own slot recurs
   private final long ownSlot; // its offset in the cycle
   private boolean returnsToOwnSlot;
 
   HeartbeatSlots(Scheduler scheduler, long interval) {
     this.scheduler = scheduler;
     this.interval = interval;
-    this.ownSlot = HEARTBEAT_SLOT * scheduler.random().nextInt(HEARTBEAT_SLOTS);
+    this.slot = Math.min(HEARTBEAT_SLOT, interval / MIN_HEARTBEAT_SLOTS);
+    this.cycle = interval / slot * slot;
+    this.ownSlot = slot * scheduler.random().nextLong(cycle / slot);
   }
 
   /**
@@ -42,19 +45,20 @@ final class HeartbeatSlots {
    * @param previousAt when the member got its previous heartbeat, or null if it has had none
    */
   long align(long dueAt, @Nullable Long previousAt) {
-    if (interval < CYCLE) {
-      return dueAt; // rounding would add too many heartbeats
+    if (previousAt != null && dueAt - previousAt < interval) {
+      return dueAt; // the repetition of a heartbeat that has failed
     }
-    long wallClockOffset = scheduler.now().get(ChronoField.NANO_OF_SECOND) - scheduler.nanoTime();
-    long sinceOwnSlot = Math.floorMod(dueAt + wallClockOffset - ownSlot, CYCLE);
+    Instant wallClock = scheduler.now();
+    long sinceEpoch = SECONDS.toNanos(wallClock.getEpochSecond()) + wallClock.getNano();
+    long sinceOwnSlot = Math.floorMod(sinceEpoch + dueAt - scheduler.nanoTime() - ownSlot, cycle);
     if (previousAt == null || dueAt - previousAt > interval + Limits.TICK) { // postponed by a call
-      return dueAt + Math.floorMod(-sinceOwnSlot, HEARTBEAT_SLOT);
+      return dueAt + Math.floorMod(-sinceOwnSlot, slot);
     }
-    long sinceSlot = (sinceOwnSlot + CLOCK_TOLERANCE) % (returnsToOwnSlot ? CYCLE : HEARTBEAT_SLOT);
+    long sinceSlot = (sinceOwnSlot + CLOCK_TOLERANCE) % (returnsToOwnSlot ? cycle : slot);
     return dueAt - Math.max(0, sinceSlot - CLOCK_TOLERANCE);
   }
 
   void heartbeatSent() {
-    returnsToOwnSlot = scheduler.random().nextInt(HEARTBEAT_SLOTS) == 0;
+    returnsToOwnSlot = scheduler.random().nextLong(RETURN_TO_SLOT) < interval;
   }
 }

@@ -42,16 +42,6 @@ public final class ProbeSchedule {
     PERMISSION
   }
 
-  /**
-   * The order of preference for the member to poll for alarms. The member with the fastest read
-   * probably has the least load. Polling a random member would lengthen the queue of a busy member,
-   * until all clients avoided that member as slow.
-   */
-  private static final Comparator<ConnectedMember> POLL_PREFERENCE =
-      Comparator.comparing((ConnectedMember member) -> !member.isHealthyVoter())
-          .thenComparingLong(ProbeSchedule::latestReadTime)
-          .thenComparingLong(ConnectedMember::reportedAt);
-
   private final ContextTimers timers;
   private final long keepWarm;
   private final Supplier<Stream<ConnectedMember>> connected;
@@ -166,9 +156,13 @@ public final class ProbeSchedule {
   /**
    * A connection without calls and answered probes gets a status probe. This keeps NATs and
    * firewalls from dropping the connection, and detects a dropped connection before a call uses it.
+   * While the member's status is missing, calls do not postpone the probe, which may get the
+   * status.
    */
   private void keepWarm(ConnectedMember member) {
-    long usedAt = later(member.connection().usedAt(), member.sender().answeredAt());
+    long answeredAt = member.sender().answeredAt();
+    long usedAt =
+        member.hasLeaderInfo() ? later(member.connection().usedAt(), answeredAt) : answeredAt;
     if (isDue(member, Concern.WARM_CONNECTION, usedAt, keepWarm)
         && !member.connection().has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)) {
       member.health().liveness().expectProbeResponse();
@@ -252,8 +246,7 @@ public final class ProbeSchedule {
         member.prober().statusWithLogin();
       }
     }
-    ConnectedMember polled =
-        members.stream().filter(ConnectedMember::hasLeaderInfo).min(POLL_PREFERENCE).orElse(null);
+    ConnectedMember polled = memberToPoll(members);
     long since = knownAt;
     boolean isInUse = members.stream().anyMatch(each -> each.connection().wasUsedSince(since));
     if (!isAlarmActive
@@ -263,6 +256,22 @@ public final class ProbeSchedule {
       sleepAtMost(ProbeLimits.IDLE_ALARM_INTERVAL);
       polled.prober().leader();
     }
+  }
+
+  /**
+   * Chooses the member to poll for alarms. The member with the fastest read probably has the least
+   * load. Polling a random member would lengthen the queue of a busy member, until all clients
+   * avoided that member as slow.
+   */
+  private @Nullable ConnectedMember memberToPoll(List<ConnectedMember> members) {
+    return members.stream()
+        .filter(ConnectedMember::mayShowStatus)
+        .min(
+            Comparator.comparing((ConnectedMember member) -> !member.hasLeaderInfo())
+                .thenComparing(member -> !member.isHealthyVoter())
+                .thenComparingLong(ProbeSchedule::latestReadTime)
+                .thenComparingLong(member -> member.reportedAt() - now))
+        .orElse(null);
   }
 
   private static long latestReadTime(ConnectedMember member) {

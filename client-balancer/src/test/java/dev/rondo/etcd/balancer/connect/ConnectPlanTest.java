@@ -64,6 +64,8 @@ class ConnectPlanTest {
             | 0 A, 2000 look up, 2001 A+, 4000 look up, 4000 cancel A+, 4001 A+
           a spare try follows DNS but cancels no confirmed try | endless | - \
             | 0 answer A, 3001 answer B | 0 A, 3000 look up, 3001 B+, 6000 look up, 6000 cancel B+
+          a spare try does not queue behind outdated addresses | endless | - \
+            | 2900 answer ABCD, 3001 answer E | 2900 A, 3000 look up, 3001 E+, 6000 look up, 6000 cancel E+
           a spare try falls back | endless | A | 0 answer A, 3600 answer B \
             | 0 A, 3000 look up, 3500 A?+, 3600 cancel A?+, 3600 B+, 6000 look up, 6000 cancel B+, 6500 A?+
           the failure of a spare try does not count | quick | - \

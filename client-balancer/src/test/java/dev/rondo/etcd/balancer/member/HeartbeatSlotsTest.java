@@ -75,6 +75,15 @@ class HeartbeatSlotsTest {
   }
 
   @Test
+  void theRepetitionOfAFailedHeartbeatIsNotBroughtForward() {
+    var slots = new HeartbeatSlots(scheduler, 30 * SECOND);
+    long failed = time.nanoTime();
+    slots.heartbeatSent();
+
+    assertThat(slots.align(failed + SECOND, failed)).isEqualTo(failed + SECOND);
+  }
+
+  @Test
   void afterACallTheHeartbeatWaitsForTheNextSlot() {
     var slots = new HeartbeatSlots(scheduler, SECOND);
     long previous = time.nanoTime();

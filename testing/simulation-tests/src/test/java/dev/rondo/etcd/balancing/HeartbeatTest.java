@@ -110,6 +110,21 @@ class HeartbeatTest {
     assertThat(heartbeats.values()).allSatisfy(count -> assertThat(count).isLessThan(25));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {250, 900, 5_000, 30_000})
+  void aFleetAlsoSpreadsOutWithAnotherInterval(int millis) {
+    for (int i = 0; i < 60; i++) {
+      Connection connection =
+          cluster.newProcess().connect(Connection.builder().heartbeat(ofMillis(millis)));
+      var unused = KvClient.over(connection).async().watch(TimedWatcher.RANGE, batch -> {});
+    }
+    cluster.advance(ofSeconds(70));
+
+    Stream<Integer> bursts = Stream.generate(() -> probesDuring(ofMillis(10))).limit(millis / 10);
+
+    assertThat(bursts).allSatisfy(requests -> assertThat(requests).isLessThan(20));
+  }
+
   @Test
   void betweenItsProbesAnIdleClientWakesUpOnlyToCheckItsChannel() {
     long withoutClient = tasksDuring(ofSeconds(45));

@@ -138,12 +138,17 @@ class VerdictTimesTest {
 
   private SimulatedMember watch() {
     cluster.await(kv.watch(KeyRange.all(), batch -> {}));
-    cluster.advance(ofMillis(1_120)); // until just after the first heartbeat
-
-    return cluster.members().stream()
-        .filter(member -> !member.watchedKeys().isEmpty())
-        .findFirst()
-        .orElseThrow();
+    cluster.advance(ofSeconds(70)); // until the client has found its heartbeat slot
+    SimulatedMember watched =
+        cluster.members().stream()
+            .filter(member -> !member.watchedKeys().isEmpty())
+            .findFirst()
+            .orElseThrow();
+    int before = watched.load().probes() + watched.load().reads();
+    cluster.runUntil(
+        "a heartbeat", () -> watched.load().probes() + watched.load().reads() > before);
+    cluster.advance(ofMillis(20));
+    return watched;
   }
 
   private CompletableFuture<?> readAtEachMember() {

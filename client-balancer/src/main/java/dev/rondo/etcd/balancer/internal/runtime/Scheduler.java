@@ -62,7 +62,7 @@ public abstract class Scheduler implements Executor {
     return Deadline.after(nanos, TimeUnit.NANOSECONDS, clock);
   }
 
-  /** Returns the wall-clock time. Use it only for display, because it may jump. */
+  /** Returns the wall-clock time. It may jump, so never measure a duration with it. */
   public abstract Instant now();
 
   /**
