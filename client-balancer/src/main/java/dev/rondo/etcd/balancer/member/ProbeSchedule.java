@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.health.ReadPath;
 import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class ProbeSchedule {
 
   private final ContextTimers timers;
   private final long keepWarm;
+  private final long heartbeat;
   private final Supplier<Stream<ConnectedMember>> connected;
   private final HealthMonitor monitor;
   private final LeaderMonitor leaders;
@@ -60,7 +62,7 @@ public final class ProbeSchedule {
   /**
    * Creates a schedule that does nothing before the first {@link #update}.
    *
-   * @param keepWarm how long a connection may be unused
+   * @param keepWarm how old a member's status may be if nothing else needs it
    * @param connected returns the members that accept calls
    * @param memberList requests the member list if the client needs one that is younger than the
    *     given age, and returns the time until the next request
@@ -80,7 +82,8 @@ public final class ProbeSchedule {
     this.leaders = leaders;
     this.cluster = cluster;
     this.memberList = memberList;
-    this.slots = new HeartbeatSlots(timers.scheduler(), monitor.settings().heartbeat().toNanos());
+    this.heartbeat = monitor.settings().heartbeat().toNanos();
+    this.slots = new HeartbeatSlots(timers.scheduler(), heartbeat);
     this.jitter = timers.scheduler().random().nextDouble();
     this.alarmsPolledAt = timers.scheduler().nanoTime();
   }
@@ -154,18 +157,17 @@ public final class ProbeSchedule {
   }
 
   /**
-   * A connection without calls and answered probes gets a status probe. This keeps NATs and
+   * Each member is asked for its status, unless it gets watch heartbeats. This keeps NATs and
    * firewalls from dropping the connection, and detects a dropped connection before a call uses it.
-   * While the member's status is missing, calls do not postpone the probe, which may get the
-   * status.
+   * Calls do not postpone this probe, because the member that is polled for alarms may be lagging.
    */
   private void keepWarm(ConnectedMember member) {
-    long answeredAt = member.sender().answeredAt();
-    long usedAt =
-        member.hasLeaderInfo() ? later(member.connection().usedAt(), answeredAt) : answeredAt;
-    if (isDue(member, Concern.WARM_CONNECTION, usedAt, keepWarm)
-        && !member.connection().has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)) {
-      member.health().liveness().expectProbeResponse();
+    EndpointConnection connection = member.connection();
+    boolean getsHeartbeats = connection.hasWatches() && heartbeat < keepWarm;
+    if (!getsHeartbeats && isDue(member, Concern.WARM_CONNECTION, member.reportedAt(), keepWarm)) {
+      if (!connection.has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)) {
+        member.health().liveness().expectProbeResponse(); // a call in flight has its own check
+      }
       member.prober().status();
     }
   }
@@ -267,8 +269,8 @@ public final class ProbeSchedule {
     return members.stream()
         .filter(ConnectedMember::mayShowStatus)
         .min(
-            Comparator.comparing((ConnectedMember member) -> !member.hasLeaderInfo())
-                .thenComparing(member -> !member.isHealthyVoter())
+            Comparator.comparing((ConnectedMember member) -> !member.isHealthyVoter())
+                .thenComparing(member -> !member.hasLeaderInfo())
                 .thenComparingLong(ProbeSchedule::latestReadTime)
                 .thenComparingLong(member -> member.reportedAt() - now))
         .orElse(null);

@@ -36,7 +36,6 @@ final class ProbeSender {
   final Budget repeats;
   private final ProbeChannel shared;
   private final Scheduler scheduler;
-  private volatile long answeredAt;
 
   ProbeSender(EndpointConnection connection, ProbeChannel shared, ContextTimers timers) {
     this.connection = connection;
@@ -45,12 +44,6 @@ final class ProbeSender {
     this.shared = shared;
     this.scheduler = timers.scheduler();
     this.repeats = new Budget(L7Limits.PROBE_REPEATS, scheduler::nanoTime);
-    this.answeredAt = scheduler.nanoTime();
-  }
-
-  /** Returns the start of the latest probe that the member has answered, or else of the dialing. */
-  long answeredAt() {
-    return answeredAt;
   }
 
   /** Returns the highest revision that the client has seen in any response from the cluster. */
@@ -179,9 +172,7 @@ final class ProbeSender {
             return;
           }
           reportLiveness(request, response);
-          if (response.isServed()) {
-            answeredAt = start;
-          }
+
           if (token != null) {
             reportToken(token, response);
           }

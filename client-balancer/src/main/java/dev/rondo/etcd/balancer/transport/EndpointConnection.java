@@ -318,11 +318,6 @@ public final class EndpointConnection {
     return usedAt - nanoTime >= 0;
   }
 
-  /** Returns when the latest call or watch stream started on this connection. */
-  public long usedAt() {
-    return usedAt;
-  }
-
   public Iterable<AttemptStream> attempts() {
     return attempts;
   }

@@ -45,6 +45,21 @@ class AlarmPollTest {
     assertThat(etcd.maintenance().knownAlarms()).hasSize(1);
   }
 
+  private static List<SimulatedMember> recordStatusRequests(SimulatedCluster cluster) {
+    List<SimulatedMember> polled = new ArrayList<>();
+    for (SimulatedMember member : cluster.members()) {
+      member
+          .load()
+          .onRequest(
+              request -> {
+                if (request instanceof StatusRequest) {
+                  polled.add(member);
+                }
+              });
+    }
+    return polled;
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void pollingResumesAfterAllStatusRequestsHaveTimedOut(boolean hasWatch) {
@@ -78,21 +93,25 @@ class AlarmPollTest {
   }
 
   @Test
+  void theOtherMembersAreAskedTooWhileAllReadsGoToTheNearestMember() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      cluster.followers().forEach(member -> member.delayClients(ofMillis(40)));
+      Etcd etcd = cluster.newProcess().connect(Etcd.builder());
+      readFor(ofSeconds(10), etcd, cluster);
+      List<SimulatedMember> polled = recordStatusRequests(cluster);
+
+      readFor(ofSeconds(61), etcd, cluster);
+
+      assertThat(polled).containsAll(cluster.members());
+    }
+  }
+
+  @Test
   void withoutReadTimesThePollsRotateAmongTheMembers() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       Etcd etcd = cluster.newProcess().connect(Etcd.builder().policy(PickPolicy.ROUND_ROBIN));
       cluster.advance(ofSeconds(1));
-      List<SimulatedMember> polled = new ArrayList<>();
-      for (SimulatedMember member : cluster.members()) {
-        member
-            .load()
-            .onRequest(
-                request -> {
-                  if (request instanceof StatusRequest) {
-                    polled.add(member);
-                  }
-                });
-      }
+      List<SimulatedMember> polled = recordStatusRequests(cluster);
 
       for (int i = 0; i < 30; i++) {
         etcd.kv().put("key", "value");

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -88,13 +87,17 @@ class HeartbeatTest {
     return cluster.runUntil("a probe", () -> probes() > before);
   }
 
+  private void startWatchingFleet(int size, Duration heartbeat) {
+    for (int i = 0; i < size; i++) {
+      Connection connection =
+          cluster.newProcess().connect(Connection.builder().heartbeat(heartbeat));
+      var unused = KvClient.over(connection).async().watch(TimedWatcher.RANGE, batch -> {});
+    }
+  }
+
   @Test
   void theHeartbeatsOfAFleetThatStartsAtOnceSpreadOverTenSlots() {
-    IntStream.range(0, 100)
-        .mapToObj(i -> cluster.newProcess().connect(Connection.builder()))
-        .toList()
-        .forEach(
-            connection -> KvClient.over(connection).async().watch(TimedWatcher.RANGE, batch -> {}));
+    startWatchingFleet(100, ofSeconds(1));
     cluster.advance(ofSeconds(70));
     Map<Long, Integer> heartbeats = new TreeMap<>(); // by hundredth of a second
     for (SimulatedMember member : cluster.members()) {
@@ -113,11 +116,7 @@ class HeartbeatTest {
   @ParameterizedTest
   @ValueSource(ints = {250, 900, 5_000, 30_000})
   void aFleetAlsoSpreadsOutWithAnotherInterval(int millis) {
-    for (int i = 0; i < 60; i++) {
-      Connection connection =
-          cluster.newProcess().connect(Connection.builder().heartbeat(ofMillis(millis)));
-      var unused = KvClient.over(connection).async().watch(TimedWatcher.RANGE, batch -> {});
-    }
+    startWatchingFleet(60, ofMillis(millis));
     cluster.advance(ofSeconds(70));
 
     Stream<Integer> bursts = Stream.generate(() -> probesDuring(ofMillis(10))).limit(millis / 10);
