@@ -246,7 +246,7 @@ class ArchitectureTest {
             "MemberProber",
             "QuorumProber",
             "RepeatedProbe",
-            "HealthMonitor");
+            "ProbeSchedule");
     assertThat(
             accessesTo(evidence)
                 .map(JavaAccess::getTarget)
