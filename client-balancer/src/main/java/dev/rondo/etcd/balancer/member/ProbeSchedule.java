@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -57,6 +58,7 @@ public final class ProbeSchedule {
   private long sleep; // the time from then until the next probe is due
   private long alarmsPolledAt;
   private @Nullable Timer timer;
+  private long timerAt;
   private boolean isStopped;
 
   /**
@@ -122,10 +124,24 @@ public final class ProbeSchedule {
     pollAlarms(members);
     sleepAtMost(monitor.latency().compareIfDue());
     sleepAtMost(memberList.applyAsLong(Limits.IDLE));
-    Timer.stop(timer);
-    if (sleep != NEVER) {
-      timer = timers.schedule(this::update, sleep - (timers.scheduler().nanoTime() - now));
+    setTimer();
+  }
+
+  /** Keeps a timer that is already right, because a busy client updates at every tick. */
+  private void setTimer() {
+    if (timer == null || sleep == NEVER || now + sleep != timerAt) {
+      Timer.stop(timer);
+      timerAt = now + sleep;
+      timer =
+          sleep == NEVER
+              ? null
+              : timers.schedule(this::wakeUp, timerAt - timers.scheduler().nanoTime());
     }
+  }
+
+  private void wakeUp() {
+    timer = null;
+    update();
   }
 
   /**
@@ -248,15 +264,17 @@ public final class ProbeSchedule {
         member.prober().statusWithLogin();
       }
     }
-    ConnectedMember polled = memberToPoll(members);
-    long since = knownAt;
-    boolean isInUse = members.stream().anyMatch(each -> each.connection().wasUsedSince(since));
-    if (!isAlarmActive
-        && polled != null
-        && isDue(knownAt, isInUse ? ProbeLimits.ALARM_INTERVAL : ProbeLimits.IDLE_ALARM_INTERVAL)) {
+    boolean isInUse = false;
+    boolean canPoll = false;
+    for (ConnectedMember member : members) {
+      isInUse |= member.connection().wasUsedSince(knownAt);
+      canPoll |= member.mayShowStatus();
+    }
+    long maxAge = isInUse ? ProbeLimits.ALARM_INTERVAL : ProbeLimits.IDLE_ALARM_INTERVAL;
+    if (!isAlarmActive && canPoll && isDue(knownAt, maxAge)) {
       alarmsPolledAt = now;
       sleepAtMost(ProbeLimits.IDLE_ALARM_INTERVAL);
-      polled.prober().leader();
+      memberToPoll(members).ifPresent(member -> member.prober().leader());
     }
   }
 
@@ -265,15 +283,14 @@ public final class ProbeSchedule {
    * load. Polling a random member would lengthen the queue of a busy member, until all clients
    * avoided that member as slow.
    */
-  private @Nullable ConnectedMember memberToPoll(List<ConnectedMember> members) {
+  private Optional<ConnectedMember> memberToPoll(List<ConnectedMember> members) {
     return members.stream()
         .filter(ConnectedMember::mayShowStatus)
         .min(
             Comparator.comparing((ConnectedMember member) -> !member.isHealthyVoter())
                 .thenComparing(member -> !member.hasLeaderInfo())
                 .thenComparingLong(ProbeSchedule::latestReadTime)
-                .thenComparingLong(member -> member.reportedAt() - now))
-        .orElse(null);
+                .thenComparingLong(member -> member.reportedAt() - now));
   }
 
   private static long latestReadTime(ConnectedMember member) {
