@@ -222,6 +222,7 @@ final class Judge {
    *
    * <ul>
    *   <li>A quorum probe is in flight.
+   *   <li>A watch heartbeat has failed. The time until the streams are stale is counted in ticks.
    *   <li>The member has just confirmed a quorum. Streams learn of that one tick later (see {@link
    *       MemberHealth#currentAt}).
    *   <li>The member is lagging.
@@ -230,6 +231,7 @@ final class Judge {
    */
   private static boolean isUnsettled(Assessment member) {
     return member.quorum.probe().isInFlight()
+        || (member.heartbeatAt.isPresent() && member.quorum.isAwaited())
         || member.quorum.sinceConfirmed() <= TICK
         || member.lag instanceof Lag.Behind
         || member.connection.isL7LoadBalancer();

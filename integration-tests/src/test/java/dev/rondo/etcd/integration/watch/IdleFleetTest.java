@@ -79,7 +79,9 @@ class IdleFleetTest {
         logLines() - lines,
         moves.size());
     assertThat(moves).isEmpty();
-    assertThat(rate).isLessThan(1.1); // with the request for the version in the first minute
+    // The first minute has 60 heartbeats, one change of slot, and a few requests for status,
+    // progress and version.
+    assertThat(rate).isLessThan(1.15);
   }
 
   @Test

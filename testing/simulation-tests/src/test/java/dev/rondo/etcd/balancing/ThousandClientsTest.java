@@ -51,7 +51,9 @@ class ThousandClientsTest {
 
     double alarmChecks = fleet.statusRequests() - earlier;
     assertThat(alarmChecks).as("an alarm check every 5 s").isLessThan(2.1);
-    assertThat(requests - alarmChecks).as("watch heartbeats and two reads").isLessThan(12);
+    assertThat(requests - alarmChecks)
+        .as("ten heartbeats, a change of slot, and two reads")
+        .isLessThan(13);
   }
 
   @Test
