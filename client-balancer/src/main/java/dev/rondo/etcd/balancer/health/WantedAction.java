@@ -48,7 +48,7 @@ public enum WantedAction {
    * After the disconnect, also give up the calls that are costly or impossible to retry, except for
    * writes. This requires that another member responds and TCP has had time to retransmit, or that
    * the connection's event loop has stopped. A blocked event loop at first only postpones the
-   * disconnect, and counts as stopped after {@code Limits.fallbackDisconnect} .
+   * disconnect, and counts as stopped after {@code Limits.fallbackDisconnect}.
    */
   GIVE_UP_CALLS,
   /**

@@ -32,8 +32,7 @@ public final class LeaderMonitor {
   private final Runnable onChange;
   private long lastTermWithLeader; // 0 if no Raft term is known to have had a leader
   private long lostAt; // when the client last lost its connection to the leader
-  private boolean areWritesHeld; // whether a write would have to wait for a leader now
-  private long writesHeldSince;
+  private OptionalLong writesHeldSince = OptionalLong.empty();
   private @Nullable Timer handoverEnd;
 
   /**
@@ -232,15 +231,16 @@ public final class LeaderMonitor {
 
   /** Records whether a new write would have to wait for a leader although voters are connected. */
   public void setWritesHeld(boolean areHeld) {
-    if (areHeld && !areWritesHeld) {
-      writesHeldSince = timers.scheduler().nanoTime();
+    if (!areHeld) {
+      writesHeldSince = OptionalLong.empty();
+    } else if (writesHeldSince.isEmpty()) {
+      writesHeldSince = OptionalLong.of(timers.scheduler().nanoTime());
     }
-    areWritesHeld = areHeld;
   }
 
   /** Returns since when new writes have had to wait for a leader, or empty if they need not. */
   OptionalLong writesHeldSince() {
-    return areWritesHeld ? OptionalLong.of(writesHeldSince) : OptionalLong.empty();
+    return writesHeldSince;
   }
 
   /** Returns whether the client has just lost the leader, so that an election may be under way. */
@@ -269,7 +269,8 @@ public final class LeaderMonitor {
   /**
    * Returns how much longer the members should not be asked, or 0. If the leader may have just
    * crashed, the other members have no news until they have held an election. A whole fleet of
-   * clients loses the leader at the same moment, so only those ask whose calls need its successor.
+   * clients loses the leader at the same moment, so a client asks earlier only if its calls need a
+   * leader.
    */
   long untilElection() {
     return tracker.isMissing() && !tracker.isHandover() && !isLeaderNeeded()

@@ -131,11 +131,11 @@ public final class ProbeSchedule {
   private void setTimer() {
     if (timer == null || sleep == NEVER || now + sleep != timerAt) {
       Timer.stop(timer);
+      timer = null; // in case the heap is too full for a new timer
       timerAt = now + sleep;
-      timer =
-          sleep == NEVER
-              ? null
-              : timers.schedule(this::wakeUp, timerAt - timers.scheduler().nanoTime());
+      if (sleep != NEVER) {
+        timer = timers.schedule(this::wakeUp, timerAt - timers.scheduler().nanoTime());
+      }
     }
   }
 
@@ -163,7 +163,6 @@ public final class ProbeSchedule {
    */
   private void sendHeartbeat(ConnectedMember member) {
     OptionalLong neededAt = member.health().heartbeatAt();
-
     if (neededAt.isPresent()
         && isDue(slots.align(neededAt.getAsLong(), member.askedAt().get(Concern.HEARTBEAT)), 0)) {
       member.askedAt().put(Concern.HEARTBEAT, now);
@@ -220,7 +219,8 @@ public final class ProbeSchedule {
     if (isDue(member, Concern.LEADER, askedAt, interval)) {
       MemberReport report = member.report();
       if (heldSince.isPresent() && report != null && tracker.isLeader(report)) {
-        member.sender().expectResponse(); // it gets no writes, which would show that it is silent
+        // While writes are held, no call would reveal that the leader has fallen silent.
+        member.sender().expectResponse();
       }
       member.prober().leader();
     }

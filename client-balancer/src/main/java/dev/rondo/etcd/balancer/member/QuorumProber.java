@@ -41,7 +41,10 @@ final class QuorumProber {
 
   void probe() {
     if (member.canConfirm() && !isInFlight) {
-      send(ProbeRequest.READ, sender.credentials.mayUseCertificateAsUser() ? sender.token() : null);
+      // While a fleet logs in, reads take seconds, and etcd logs each one that the client cancels.
+      long least = sender.credentials.isWithoutToken() ? Limits.FALLBACK_TIMEOUT : 0;
+      Token token = sender.credentials.mayUseCertificateAsUser() ? sender.token() : null;
+      send(ProbeRequest.READ, token, Math.max(timeout, least));
     }
   }
 
@@ -81,10 +84,13 @@ final class QuorumProber {
     if (sender.credentials.mayUseCertificateAsUser() || needsRevision) {
       sender.timers.scheduler().execute(sender.credentials::logInUnlessLoggedIn);
     }
-    send(ProbeRequest.heartbeat(key), sender.credentials.tokenKnownAt(sender.connection.member()));
+    send(
+        ProbeRequest.heartbeat(key),
+        sender.credentials.tokenKnownAt(sender.connection.member()),
+        timeout);
   }
 
-  private void send(ProbeRequest<?, ?> read, @Nullable Token token) {
+  private void send(ProbeRequest<?, ?> read, @Nullable Token token, long limit) {
     health.confirmations().probeStarted();
     long start = health.clock().nanoTime();
     if (token == null && sender.credentials.mayUseCertificateAsUser()) {
@@ -92,13 +98,7 @@ final class QuorumProber {
       health.confirmations().probeEnded(ProbeResult.REFUSED);
     } else {
       isInFlight = true;
-      // While a fleet logs in, reads take seconds, and etcd logs each one that the client cancels.
-      boolean isLoggingIn = sender.credentials.isWithoutToken();
-      sender.sendTimed(
-          read,
-          token,
-          isLoggingIn ? Math.max(timeout, Limits.FALLBACK_TIMEOUT) : timeout,
-          response -> ended(start, response));
+      sender.sendTimed(read, token, limit, response -> ended(start, response));
     }
   }
 
