@@ -90,9 +90,9 @@ public final class EndpointChannel {
   }
 
   /**
-   * Replaces the endpoint list, and waits up to 1 s until new calls use it. The change normally
-   * takes effect immediately, unless gRPC's threads are blocked. The new endpoints must have the
-   * same scheme as the old ones.
+   * Replaces the endpoint list, and waits briefly until new calls use it. The change normally takes
+   * effect immediately, unless gRPC's threads are blocked. The new endpoints must have the same
+   * scheme as the old ones.
    */
   public void endpoints(List<Endpoint> endpoints) {
     this.endpoints = endpoints;
@@ -286,7 +286,8 @@ public final class EndpointChannel {
   }
 
   /**
-   * Blocks for 1 s, and then fails any calls that gRPC has left unfinished after {@link #close}.
+   * Blocks for a grace period, and then fails any calls that gRPC has left unfinished after {@link
+   * #close}.
    */
   public void endLeftoverCalls() {
     keeper.current().endLeftoverCalls();

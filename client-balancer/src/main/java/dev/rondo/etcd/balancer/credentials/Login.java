@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * <p>At most one login is in flight, and all waiting calls share it. The login has its own timeout,
  * so that a call with a short deadline does not cancel it for the other calls.
  *
- * <p>Each login costs etcd a slow password hash and a Raft log entry. Logins therefore start at
- * least 100 ms apart, and the client backs off exponentially after a login is rejected or times
- * out. With a fixed password, calls that need a token fail immediately during the backoff after a
+ * <p>Each login costs etcd a slow password hash and a Raft log entry. Logins therefore keep a
+ * minimum interval, and the client backs off exponentially after a login is rejected or times out.
+ * With a fixed password, calls that need a token fail immediately during the backoff after a
  * rejection.
  *
  * <p>Rotating credentials never change at their source and in etcd at exactly the same moment, so a

@@ -173,7 +173,7 @@ public final class Token {
 
   /**
    * Records that this member has rejected the token. Calls avoid the member until the token is
-   * twice as old as it is now, and for at least 1 s.
+   * twice as old as it is now, and for at least {@link #YOUNG_NANOS}.
    *
    * @return whether other members may still accept the token. That is assumed if this member has
    *     never accepted the token, and the token is younger than {@link #OLD_NANOS}.

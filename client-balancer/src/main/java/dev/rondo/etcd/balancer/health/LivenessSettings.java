@@ -19,8 +19,8 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
   private static final Duration USUAL_HEARTBEAT = Duration.ofSeconds(1);
 
   /**
-   * The default settings. The probe timeout of 500 ms is several times what a healthy member on a
-   * busy machine needs for a status probe. It is enough even if the disk is slow, because a member
+   * The default settings. The probe timeout is several times what a healthy member on a busy
+   * machine needs for a status probe. It is enough even if the disk is slow, because a member
    * answers gRPC health checks from memory, and an answered health check postpones the disconnect.
    *
    * <p>A longer timeout would cause fewer needless disconnects on a network that loses packets. But
@@ -32,8 +32,8 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));
 
   /**
-   * Creates settings with the default watch heartbeat interval, which is 1 s, or the quiet
-   * threshold if that is longer.
+   * Creates settings with the default watch heartbeat interval, or with the quiet threshold as the
+   * interval if that is longer.
    */
   public LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
     this(quietThreshold, probeTimeout, Durations.max(quietThreshold, USUAL_HEARTBEAT));

@@ -342,9 +342,8 @@ final class SilenceRules {
   /**
    * Returns whether to send a gRPC health check, which tells a slow disk from a frozen process. It
    * is due after a quarter of the probe timeout, so that the answer can arrive before the
-   * disconnect. By default that is 125 ms, rounded down to whole ticks: 100 ms after the status
-   * probe. If no other member responds, the answer is needed only by the {@link #holdTime}, so the
-   * health check is due after half of that time, by default 250 ms.
+   * disconnect. If no other member responds, the answer is needed only by the {@link #holdTime}, so
+   * the health check is due after half of that time.
    *
    * <p>An L7 load balancer can route the health check to any member. The answer then shows only
    * that the connection works, so one answer is enough.
