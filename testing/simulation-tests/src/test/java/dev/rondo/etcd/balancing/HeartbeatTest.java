@@ -290,6 +290,32 @@ class HeartbeatTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHeartbeatThatHangsIsReplacedAfterOneSecond(boolean hasTokenExpired) {
+    try (var guarded = withJwts(ofSeconds(hasTokenExpired ? 2 : 600))) {
+      SimulatedMember member = guarded.followers().get(0);
+      Connection connection = guarded.connect(guarded.newProcess(), withPassword());
+      connection.replaceEndpoints(List.of(member.endpoint()));
+      KvClient.over(connection).watch(TimedWatcher.RANGE, batch -> {});
+      guarded.advance(ofSeconds(70));
+      List<Duration> heartbeats = new ArrayList<>();
+      member
+          .load()
+          .onRequest(
+              request -> {
+                if (request instanceof RangeRequest) {
+                  heartbeats.add(guarded.now());
+                }
+              });
+
+      member.blockStore();
+      guarded.runUntil("a second heartbeat", () -> heartbeats.size() == 2);
+
+      assertThat(heartbeats.get(1).minus(heartbeats.get(0))).isLessThan(ofMillis(1_300));
+    }
+  }
+
   private static SimulatedCluster withJwts(Duration ttl) {
     var logins = new LoginSetup(ttl, /* isJwt= */ true, /* isStrict= */ true);
     return new SimulatedCluster(

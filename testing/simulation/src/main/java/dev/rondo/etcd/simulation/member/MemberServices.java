@@ -12,6 +12,8 @@ import dev.rondo.etcd.companion.watch.WatchHub;
 import dev.rondo.etcd.companion.watch.WatchSettings;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.wire.DefragmentRequest;
+import dev.rondo.etcd.wire.DefragmentResponse;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
@@ -121,6 +123,10 @@ final class MemberServices {
     } else if (request instanceof StatusRequest) {
       copy.tokens.checkIfStrict(headers);
       member.afterDisk(() -> reply.finish(member.status()));
+    } else if (request instanceof DefragmentRequest) {
+      copy.tokens.check(headers);
+      member.blockStore();
+      member.afterDisk(() -> reply.finish(DefragmentResponse.getDefaultInstance()));
     } else if (request instanceof MemberListRequest) {
       copy.tokens.checkIfStrict(headers);
       reply.finish(member.memberList());
