@@ -49,8 +49,8 @@ class SeedsTest {
    * login on a connection that was idle since an election; a stream that the client has paused;
    * uploads that began before the first was answered; watches that leave a dropped connection late,
    * after a compaction or after a login; a slot whose lease a foreign backend has granted; a lock
-   * key whose put is overtaken by its deletion; and a write's response that overtakes events on a
-   * saturated link.
+   * key whose put is overtaken by its deletion; a write's response that overtakes events on a
+   * saturated link; and a failover of watches soon after an outage.
    */
   @ParameterizedTest
   @ValueSource(
@@ -69,7 +69,8 @@ class SeedsTest {
         125_000_052,
         127_001_105,
         127_004_502,
-        128_004_777
+        128_004_777,
+        1_799_564_752_208L
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);

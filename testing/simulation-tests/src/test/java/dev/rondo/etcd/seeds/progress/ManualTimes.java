@@ -81,6 +81,9 @@ final class ManualTimes {
   /** ARCHITECTURE.md, A watch event: the longest pause before a stream is opened again. */
   private static final long REOPEN = 1_000;
 
+  /** when-a-member-fails.md, When watches fail over more slowly: how long that pause stays long. */
+  private static final long REOPEN_RESET = 10_000;
+
   /** leases.md, Renewal: a third of the time to live, with the spread. */
   static final double RENEWAL_DUE = 1.0 / 3;
 
@@ -187,6 +190,19 @@ final class ManualTimes {
     long stalls = faults.since(0).filter(ManualTimes::mayCauseMoves).count() - 1;
     return ((2L << Math.min(stalls, 10)) - 2) * TICK
         + (faults.hasAny(FaultEffect.COMPACTED) ? CANNOT_RESUME : 0);
+  }
+
+  /**
+   * Returns what a recent outage adds to a failover of watches. when-a-member-fails.md, When
+   * watches fail over more slowly: the backoff has not been reset yet.
+   */
+  long ofEarlierOutage(Promise promise, List<LoggedFault> met, long since) {
+    boolean isRecent =
+        faults
+            .since(since - TimeUnit.MILLISECONDS.toNanos(REOPEN_RESET))
+            .anyMatch(fault -> fault.effect() == FaultEffect.OUTAGE && !met.contains(fault));
+    boolean mayMove = promise == Promise.EVENT && met.stream().anyMatch(ManualTimes::mayCauseMoves);
+    return isRecent && mayMove ? REOPEN : 0;
   }
 
   /**

@@ -126,6 +126,7 @@ public final class ProgressChecks {
     allowed +=
         ManualTimes.ofRepeatedMoves(promise, met)
             + times.ofPatience(promise, met)
+            + times.ofEarlierOutage(promise, met, since)
             + ManualTimes.ofTransfers(met)
             + times.ofUploads(promise, met, this::knewLineAt);
     for (LoggedFault fault : met) {
