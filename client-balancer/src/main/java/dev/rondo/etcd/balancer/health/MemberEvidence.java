@@ -55,7 +55,6 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
       long responseTime,
       long probedAt,
       long busyAt) {
-
     /**
      * Estimates the member's current response time. This is the longer of two times: the latest
      * measurement, and how long the current status probe has been unanswered. The measurement is
@@ -103,7 +102,6 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
       boolean isLeaderless,
       boolean mayRenewWhenDeposed,
       LatestProbe probe) {
-
     boolean isCurrentAt(long time) {
       return currentAt - time >= 0;
     }

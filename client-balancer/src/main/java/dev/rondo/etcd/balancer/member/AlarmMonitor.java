@@ -53,7 +53,6 @@ public final class AlarmMonitor {
       KnownCluster cluster,
       Supplier<Stream<ConnectedMember>> members,
       Runnable onCorruptionChanged) {
-
     this.cluster = cluster;
     this.members = members;
     this.onCorruptionChanged = onCorruptionChanged;
@@ -64,7 +63,6 @@ public final class AlarmMonitor {
    * connected or disconnected, or when its report has changed.
    */
   public void update() {
-
     boolean anyHasLeader = members.get().anyMatch(ConnectedMember::hasLeader);
     List<List<AlarmMember>> reports =
         members

@@ -38,7 +38,6 @@ public final class HealthMonitor {
   /** Creates a monitor without connections. */
   public HealthMonitor(
       ContextTimers timers, LivenessSettings settings, MonitoredBalancer balancer) {
-
     this.settings = settings;
     this.balancer = balancer;
     this.clock = new TickClock(timers, this::tick);

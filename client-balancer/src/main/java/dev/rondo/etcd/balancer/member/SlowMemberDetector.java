@@ -38,7 +38,6 @@ final class SlowMemberDetector {
   }
 
   private final ReadPath path;
-
   private final Scheduler scheduler;
   private final AtomicLong reads = new AtomicLong();
   private final Budget budget = new Budget(FailoverLimits.HEDGES, reads::get);
