@@ -50,7 +50,8 @@ class SeedsTest {
    * uploads that began before the first was answered; watches that leave a dropped connection late,
    * after a compaction or after a login; a slot whose lease a foreign backend has granted; a lock
    * key whose put is overtaken by its deletion; a write's response that overtakes events on a
-   * saturated link; and a failover of watches soon after an outage.
+   * saturated link; a failover of watches soon after an outage; and a heartbeat that a hung member
+   * answers just before the network holds up its events.
    */
   @ParameterizedTest
   @ValueSource(
@@ -70,7 +71,8 @@ class SeedsTest {
         127_001_105,
         127_004_502,
         128_004_777,
-        1_799_564_752_208L
+        1_799_564_752_208L,
+        1_799_564_755_763L
       })
   void seedsThatReachRareScenariosPass(long seed) {
     SeededRun.runAll(seed);

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class TimedWatch implements WatchListener {
   private static final long OVERTAKING = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** A member that has hung catches up at the next Raft heartbeat. */
+  private static final Duration CATCHING_UP = Duration.ofMillis(100);
+
   private final RunContext run;
   private final Application application;
   private final WatchedHistory seen;
@@ -98,7 +101,12 @@ final class TimedWatch implements WatchListener {
         .since(from, application.process)
         .filter(fault -> fault.start() < to)
         .map(
-            fault -> fault.effect() == FaultEffect.SILENT ? fault.overlap(from, to) : fault.delay())
+            fault ->
+                switch (fault.effect()) {
+                  case SILENT -> fault.overlap(from, to);
+                  case HUNG -> fault.overlap(from, to).plus(CATCHING_UP);
+                  default -> fault.delay();
+                })
         .mapToLong(Duration::toNanos)
         .max()
         .orElse(0);
