@@ -65,7 +65,9 @@ final class FaultDraw {
   }
 
   /**
-   * Waits up to half a second for a read of the steady writer, so that its response is cut in two.
+   * Waits for a read of the steady writer, so that its response is cut in two. A run that is meant
+   * to cut a response waits longer, because most reads go to other members, and aims at the second
+   * half of the response.
    */
   private void blockDuringRead(SimulatedMember member) {
     Runnable block =
@@ -74,14 +76,14 @@ final class FaultDraw {
             blockForAll(member);
           }
         };
-    lane.after(Duration.ofMillis(500), block);
+    lane.after(Duration.ofMillis(run.cutsResponse() ? 3_000 : 500), block);
     member
         .load()
         .onRequest(
             request -> {
               if (request instanceof RangeRequest read
                   && read.getKey().toStringUtf8().equals(SteadyPuts.KEY)) {
-                lane.after(loop.millis(5, 30), block);
+                lane.after(run.cutsResponse() ? loop.millis(25, 45) : loop.millis(5, 30), block);
               }
             });
   }
