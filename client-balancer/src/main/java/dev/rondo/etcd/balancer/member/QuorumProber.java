@@ -41,10 +41,7 @@ final class QuorumProber {
 
   void probe() {
     if (member.canConfirm() && !isInFlight) {
-      // While a fleet logs in, reads take seconds, and etcd logs each one that the client cancels.
-      long least = sender.credentials.isWithoutToken() ? Limits.FALLBACK_TIMEOUT : 0;
-      Token token = sender.credentials.mayUseCertificateAsUser() ? sender.token() : null;
-      send(ProbeRequest.READ, token, Math.max(timeout, least));
+      send(ProbeRequest.READ, sender.credentials.mayUseCertificateAsUser() ? sender.token() : null);
     }
   }
 
@@ -84,13 +81,10 @@ final class QuorumProber {
     if (sender.credentials.mayUseCertificateAsUser() || needsRevision) {
       sender.timers.scheduler().execute(sender.credentials::logInUnlessLoggedIn);
     }
-    send(
-        ProbeRequest.heartbeat(key),
-        sender.credentials.tokenKnownAt(sender.connection.member()),
-        timeout);
+    send(ProbeRequest.heartbeat(key), sender.credentials.tokenKnownAt(sender.connection.member()));
   }
 
-  private void send(ProbeRequest<?, ?> read, @Nullable Token token, long limit) {
+  private void send(ProbeRequest<?, ?> read, @Nullable Token token) {
     health.confirmations().probeStarted();
     long start = health.clock().nanoTime();
     if (token == null && sender.credentials.mayUseCertificateAsUser()) {
@@ -98,7 +92,14 @@ final class QuorumProber {
       health.confirmations().probeEnded(ProbeResult.REFUSED);
     } else {
       isInFlight = true;
-      sender.sendTimed(read, token, limit, response -> ended(start, response));
+      // While a fleet logs in, reads take seconds, and etcd logs each one that the client cancels.
+      // Heartbeats get the same timeout, or their member would seem slower than the other members.
+      boolean isWithoutToken = sender.credentials.isWithoutToken();
+      sender.sendTimed(
+          read,
+          token,
+          isWithoutToken ? Math.max(timeout, Limits.FALLBACK_TIMEOUT) : timeout,
+          response -> ended(start, response));
     }
   }
 

@@ -291,28 +291,18 @@ class HeartbeatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aHeartbeatThatHangsIsReplacedAfterOneSecond(boolean hasTokenExpired) {
+  @CsvSource({"1200, false", "1200, true", "1500, true", "2000, true"})
+  void equallySlowMembersCauseNoFailoverAndNoLogin(int delayMillis, boolean hasTokenExpired) {
     try (var guarded = withJwts(ofSeconds(hasTokenExpired ? 2 : 600))) {
-      SimulatedMember member = guarded.followers().get(0);
-      Connection connection = guarded.connect(guarded.newProcess(), withPassword());
-      connection.replaceEndpoints(List.of(member.endpoint()));
-      KvClient.over(connection).watch(TimedWatcher.RANGE, batch -> {});
-      guarded.advance(ofSeconds(70));
-      List<Duration> heartbeats = new ArrayList<>();
-      member
-          .load()
-          .onRequest(
-              request -> {
-                if (request instanceof RangeRequest) {
-                  heartbeats.add(guarded.now());
-                }
-              });
+      TimedWatcher watcher = new TimedWatcher(guarded, withPassword());
+      guarded.advance(ofSeconds(12));
+      List<SimulatedMember> logins = guarded.recordLogins();
 
-      member.blockStore();
-      guarded.runUntil("a second heartbeat", () -> heartbeats.size() == 2);
+      guarded.members().forEach(member -> member.delayClients(ofMillis(delayMillis)));
+      guarded.advance(ofSeconds(15));
 
-      assertThat(heartbeats.get(1).minus(heartbeats.get(0))).isLessThan(ofMillis(1_300));
+      assertThat(watcher.moves()).isZero();
+      assertThat(logins).isEmpty();
     }
   }
 
