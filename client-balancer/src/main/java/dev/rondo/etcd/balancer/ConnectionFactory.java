@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.runtime.LibraryAdvice;
 import dev.rondo.etcd.balancer.internal.runtime.LibraryCheck;
 import dev.rondo.etcd.balancer.internal.runtime.NettyThreadLocals;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
+import dev.rondo.etcd.balancer.member.RequiredMember;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,21 @@ final class ConnectionFactory {
       @Nullable Tls tls,
       ConnectionListener listener,
       List<CallObserver> observers) {
+    return open(settings, source, tls, listener, observers, null);
+  }
+
+  /**
+   * Opens a connection.
+   *
+   * @param requiredMember the only member that the connection accepts, or null to accept any member
+   */
+  static GrpcConnection open(
+      ConnectionSettings settings,
+      EndpointSource source,
+      @Nullable Tls tls,
+      ConnectionListener listener,
+      List<CallObserver> observers,
+      @Nullable RequiredMember requiredMember) {
     for (Endpoint endpoint : source.fixed()) {
       checkTls(tls, endpoint.scheme(), endpoint);
       checkTcp("followMembers", source.members(), endpoint);
@@ -44,8 +60,11 @@ final class ConnectionFactory {
       return NettyThreadLocals.removeAfter(
           () -> {
             LibraryCheck.run();
-            checkPlaintext(settings, source); // needs Netty
-            return new GrpcConnection(settings, source, tls, listener, observers, scheduler);
+            if (requiredMember == null) { // otherwise, the client has checked and warned already
+              checkPlaintext(settings, source); // needs Netty
+            }
+            return new GrpcConnection(
+                settings, source, tls, listener, observers, requiredMember, scheduler);
           });
     } catch (LinkageError e) {
       scheduler.close();

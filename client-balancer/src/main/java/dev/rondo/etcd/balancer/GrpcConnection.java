@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.call.FailsafeRetry;
 import dev.rondo.etcd.balancer.call.GrpcCalls;
 import dev.rondo.etcd.balancer.call.InFlightCalls;
 import dev.rondo.etcd.balancer.call.RetryBudget;
+import dev.rondo.etcd.balancer.channel.AdvertisedUrls;
 import dev.rondo.etcd.balancer.channel.Discovery;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.channel.EndpointSource;
@@ -43,6 +44,7 @@ import dev.rondo.etcd.balancer.internal.runtime.Listeners;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.balancer.member.ProbeCredentials;
+import dev.rondo.etcd.balancer.member.RequiredMember;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -52,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -91,7 +94,8 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
   private final DnsClient dns;
   private final DnsOutageLog dnsOutages = new DnsOutageLog();
   private final Discovery discovery;
-  private final OutageLog outages;
+  private final @Nullable OutageLog outages; // null if only one member is wanted
+  private final Set<GrpcConnection> memberConnections = ConcurrentHashMap.newKeySet();
   private final LatestValue<List<KnownMember>> members = new LatestValue<>();
   private volatile boolean isSchemeChosen; // by the builder, or by replaceEndpoints
 
@@ -115,6 +119,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
       @Nullable Tls tls,
       ConnectionListener listener,
       List<CallObserver> firstObservers,
+      @Nullable RequiredMember requiredMember,
       Scheduler scheduler) {
     this.settings = settings;
     this.scheduler = scheduler;
@@ -144,13 +149,14 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
                 scheduler,
                 new ProbeCredentials(
                     this::tokens, () -> credentials.bundle().mayPresentCertificate()),
-                source.allowsNewCluster()),
+                source.allowsNewCluster(),
+                requiredMember),
             source.fixed());
     RestoreDetector store = channel.cluster().store();
     store.onReplaced(
         () -> publish(new ConnectionEvent.StoreReplaced(Wire.revision(store.latest().revision()))));
     this.reachability = new Reachability(channel, this::discoveryFailure);
-    this.outages = new OutageLog(reachability, scheduler);
+    this.outages = requiredMember == null ? new OutageLog(reachability, scheduler) : null;
     CallContext context =
         new CallContext(
             channel,
@@ -163,7 +169,9 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
             callbacks,
             executors,
             this::publish,
-            observers);
+            observers,
+            (caller, member, operation) ->
+                new MemberRouteSearch(this, caller, member, operation).start());
     store.onOlderProbe(
         (begun, header) -> {
           var unused = new DivergenceCheck(context, begun, header).start();
@@ -300,8 +308,12 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
   /** Parses endpoints that get this connection's credentials and, by default, its use of TLS. */
   private EndpointSource parse(Collection<String> urls) {
     Endpoints given = Endpoints.parse(urls, scheme.isSecure());
+    return source(given.list(), given.hasScheme());
+  }
+
+  private EndpointSource source(List<Endpoint> endpoints, boolean hasChosenScheme) {
     boolean inheritsHttp = isSchemeChosen && scheme == Endpoint.Scheme.HTTP;
-    EndpointSource source = EndpointSource.of(given.list(), given.hasScheme() || inheritsHttp);
+    EndpointSource source = EndpointSource.of(endpoints, hasChosenScheme || inheritsHttp);
     Optional<String> violation = PlaintextRule.violation(settings, source);
     if (violation.isPresent()) {
       throw new IllegalArgumentException(violation.get());
@@ -328,6 +340,29 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
     return ConnectionFactory.open(settings, parse(urls), credentials.tls(), event -> {}, List.of());
   }
 
+  AdvertisedUrls advertisedUrls() {
+    return discovery.advertisedUrls();
+  }
+
+  /**
+   * Opens a separate connection that accepts only {@code member}, and is closed with this
+   * connection at the latest.
+   *
+   * @throws IllegalArgumentException if credentials would be sent in plaintext, and the application
+   *     has not chosen that
+   */
+  GrpcConnection connectOnlyTo(RequiredMember member, List<Endpoint> advertised) {
+    EndpointSource source = source(advertised, /* hasChosenScheme= */ false);
+    GrpcConnection opened =
+        ConnectionFactory.open(settings, source, credentials.tls(), event -> {}, List.of(), member);
+    memberConnections.add(opened);
+    opened.shared.put(AutoCloseable.class, (AutoCloseable) () -> memberConnections.remove(opened));
+    if (inFlight.isClosed()) { // close() may have missed the new connection
+      opened.close();
+    }
+    return opened;
+  }
+
   @Override
   public void awaitReady(Duration timeout) {
     requireNonNull(timeout, "timeout");
@@ -342,7 +377,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
     requireOpen("awaitReady");
   }
 
-  private void requireOpen(String operation) {
+  void requireOpen(String operation) {
     if (inFlight.isClosing()) {
       throw InFlightCalls.closed(operation);
     }
@@ -389,6 +424,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
       return;
     }
     signal();
+    memberConnections.forEach(Connection::close);
     dnsOutages.close();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
@@ -460,8 +496,10 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
   public void onChange() {
     signal();
     discovery.onChange();
-    // timers do not fire after the close, which is not an outage
-    scheduler.after(Duration.ZERO, outages::update);
+    if (outages != null) {
+      // timers do not fire after the close, which is not an outage
+      scheduler.after(Duration.ZERO, outages::update);
+    }
   }
 
   @Override

@@ -91,8 +91,8 @@ public final class MemberSync {
      * at other addresses, for example through NAT.
      *
      * @param mapping takes an advertised URL, and returns the URL to use, or empty to ignore that
-     *     URL. It is called on the connection's executor, and must not block. If it throws, the
-     *     client logs a warning and ignores that URL.
+     *     URL. It is called on the connection's executor or its own threads, and must not block. If
+     *     it throws, the client logs a warning and ignores that URL.
      */
     public Builder mapping(Function<String, Optional<String>> mapping) {
       this.mapping = requireNonNull(mapping, "mapping");

@@ -1,10 +1,13 @@
 package dev.rondo.etcd.balancer.call;
 
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.DamageReports;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.MemberRoute;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.runtime.CallObservers;
@@ -12,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -30,6 +34,7 @@ import java.util.function.Consumer;
  * @param executors wraps the application's executors so that they cannot lose tasks
  * @param events receives the connection events that calls cause, such as retries
  * @param observers the observers that are notified of each call
+ * @param routes finds members that are not connected
  */
 public record CallContext(
     EndpointChannel channel,
@@ -42,7 +47,13 @@ public record CallContext(
     Executor callbacks,
     CallbackExecutors executors,
     Consumer<ConnectionEvent> events,
-    CallObservers observers) {
+    CallObservers observers,
+    MemberRoutes routes) {
+  /** Implements {@link Calls#reach}. */
+  public interface MemberRoutes {
+    CompletableFuture<MemberRoute> reach(Calls calls, MemberId member, String operation);
+  }
+
   /**
    * Updates the shared state after a successful call: records the Raft term and the revision from
    * the response header, and refills the retry budget.

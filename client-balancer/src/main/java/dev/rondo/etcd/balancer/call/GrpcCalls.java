@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.DamageReports;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.MemberRoute;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -212,6 +213,11 @@ public record GrpcCalls(
       context.channel().lookAgain();
     }
     return at(new Pin(null, member.value()));
+  }
+
+  @Override
+  public CompletableFuture<MemberRoute> reach(MemberId member, String operation) {
+    return context.routes().reach(this, member, operation);
   }
 
   private Calls at(Pin pin) {

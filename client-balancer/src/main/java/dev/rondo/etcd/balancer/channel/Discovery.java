@@ -54,6 +54,7 @@ public final class Discovery {
   private final List<PeriodicRefresh> refreshes = new ArrayList<>();
 
   private final boolean usesDns;
+  private final AdvertisedUrls advertisedUrls;
   private final Function<List<Endpoint>, Optional<String>> objection;
   private final ActiveEndpointGroups groups;
   private final Map<String, String> failures = new HashMap<>(); // each source's current failure
@@ -99,11 +100,14 @@ public final class Discovery {
       SrvLookup lookup = new SrvLookup(srv, source.scheme(), dns, scheduler.random().nextLong());
       refreshes.add(refresh(INTERVAL_WHILE_DISCONNECTED, () -> queryDns(srv, lookup)));
     }
+    this.advertisedUrls =
+        new AdvertisedUrls(
+            source.members() == null ? Optional::of : source.members().mapping(),
+            source.scheme(),
+            this::areSeedsLocal);
     if (source.members() != null) {
       Duration interval = source.members().interval();
-      MemberLookup members =
-          new MemberLookup(
-              source.members().mapping(), source.scheme(), this::areSeedsLocal, channel.cluster());
+      MemberLookup members = new MemberLookup(advertisedUrls, channel.cluster());
       Duration afterFailure = Durations.min(INTERVAL_WHILE_DISCONNECTED, interval);
       refreshes.add(refresh(afterFailure, () -> fetchMemberList(members, interval, afterFailure)));
     }
@@ -115,7 +119,13 @@ public final class Discovery {
   }
 
   private boolean areSeedsLocal() {
-    return seeds.stream().flatMap(List::stream).anyMatch(LocalHost::isLocal);
+    List<List<Endpoint>> configured = isStopped ? List.of(channel.endpoints()) : seeds;
+    return configured.stream().flatMap(List::stream).anyMatch(LocalHost::isLocal);
+  }
+
+  /** Returns the rules for the URLs in the member list, even if the client does not follow it. */
+  public AdvertisedUrls advertisedUrls() {
+    return advertisedUrls;
   }
 
   /**

@@ -15,11 +15,8 @@ import dev.rondo.etcd.wire.MemberListResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -31,28 +28,13 @@ final class MemberLookup {
   private static final Logger log = ConnectionLog.get();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final Function<String, Optional<String>> mapping;
-  private final Endpoint.Scheme scheme;
-  private final BooleanSupplier mayBeLocal;
+  private final AdvertisedUrls urls;
   private final KnownCluster cluster;
   private volatile List<String> reported = List.of(); // the problems of the previous list
   private volatile boolean isIdRequired; // once a list had a cluster ID; etcd's proxy may omit it
 
-  /**
-   * Creates a lookup.
-   *
-   * @param mapping maps an advertised URL to the URL that the client should use, or to empty to
-   *     skip it
-   * @param mayBeLocal returns whether advertised URLs that refer to the local machine may be used
-   */
-  MemberLookup(
-      Function<String, Optional<String>> mapping,
-      Endpoint.Scheme scheme,
-      BooleanSupplier mayBeLocal,
-      KnownCluster cluster) {
-    this.mapping = mapping;
-    this.scheme = scheme;
-    this.mayBeLocal = mayBeLocal;
+  MemberLookup(AdvertisedUrls urls, KnownCluster cluster) {
+    this.urls = urls;
     this.cluster = cluster;
   }
 
@@ -107,14 +89,13 @@ final class MemberLookup {
     }
     List<String> problems = new ArrayList<>();
     List<Endpoint> endpoints =
-        answer.getMembersList().stream()
-            .filter(member -> !member.getIsLearner() && !member.getName().isEmpty())
-            .map(Member::getClientURLsList)
-            .flatMap(List::stream)
-            .map(url -> endpointUnlessInvalid(url, problems))
-            .flatMap(Optional::stream)
-            .distinct()
-            .toList();
+        urls.endpoints(
+            answer.getMembersList().stream()
+                .filter(member -> !member.getIsLearner() && !member.getName().isEmpty())
+                .map(Member::getClientURLsList)
+                .flatMap(List::stream)
+                .toList(),
+            problems::add);
     for (String problem : problems) {
       if (!reported.contains(problem)) {
         log.warn(
@@ -127,7 +108,7 @@ final class MemberLookup {
     if (endpoints.isEmpty()) {
       throw new IllegalStateException(
           "no started voting member has a URL that can be used with "
-              + scheme
+              + urls.scheme()
               + "; the members advertise "
               + answer.getMembersList().stream()
                   .flatMap(member -> member.getClientURLsList().stream())
@@ -139,31 +120,5 @@ final class MemberLookup {
     cluster.listed(seen);
     isIdRequired = seen != 0;
     return endpoints;
-  }
-
-  private Optional<Endpoint> endpointUnlessInvalid(String advertised, List<String> problems) {
-    try {
-      return endpoint(advertised);
-    } catch (RuntimeException e) {
-      // The mapping's exception may repeat a password that is part of the URL.
-      String reason = advertised.contains("@") ? "it contains user info" : e.toString();
-      problems.add(UrlText.quoted(advertised) + " cannot be used: " + reason);
-      return Optional.empty();
-    }
-  }
-
-  private Optional<Endpoint> endpoint(String advertised) {
-    Optional<String> mapped = mapping.apply(advertised);
-    if (mapped.isEmpty()) {
-      return Optional.empty();
-    }
-    Endpoint endpoint = Endpoint.parse(mapped.get());
-    boolean wasMapped = !mapped.get().equals(advertised);
-    if (endpoint.scheme() != scheme
-        || (!wasMapped && LocalHost.isLocal(endpoint) && !mayBeLocal.getAsBoolean())) {
-      log.debug("ignoring the advertised URL {}", endpoint);
-      return Optional.empty();
-    }
-    return Optional.of(endpoint);
   }
 }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.Limits.ConnectLimits;
 import dev.rondo.etcd.balancer.member.ConnectedMember;
 import dev.rondo.etcd.balancer.member.MemberReport;
+import dev.rondo.etcd.balancer.member.RequiredMember;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
@@ -225,6 +226,10 @@ final class AddressAttempt {
   }
 
   private void succeed(@Nullable MemberReport report, Duration probeTime) {
+    RequiredMember required = context.channel().requiredMember();
+    if (required != null) {
+      required.objection(report).ifPresent(why -> fail(ConnectFailure.of(FailureKind.OTHER, why)));
+    }
     if (!isOver()) {
       end(Phase.SUCCEEDED);
       pool.connectTimeout().requestEnded(/* hasExpired= */ false);

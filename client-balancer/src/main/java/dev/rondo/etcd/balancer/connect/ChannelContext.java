@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.runtime.Scheduler;
 import dev.rondo.etcd.balancer.member.ProbeCredentials;
+import dev.rondo.etcd.balancer.member.RequiredMember;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import java.net.InetSocketAddress;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings and services that a {@code Connection} provides to its gRPC channel. If the channel
@@ -29,6 +31,7 @@ import java.util.function.Supplier;
  * @param probeCredentials provides the user's token for probes
  * @param allowsNewCluster whether the client may switch to a new cluster ID; see {@code
  *     ClusterAdmission}
+ * @param requiredMember the only member that the channel accepts, or null to accept any member
  */
 public record ChannelContext(
     ConnectionSettings settings,
@@ -40,7 +43,8 @@ public record ChannelContext(
     Executor blockingExecutor,
     Scheduler scheduler,
     ProbeCredentials probeCredentials,
-    boolean allowsNewCluster) {
+    boolean allowsNewCluster,
+    @Nullable RequiredMember requiredMember) {
   public ChannelContext {
     Executor given = blockingExecutor;
     blockingExecutor = task -> given.execute(() -> ContextClassLoaderGuard.start(task));

@@ -119,6 +119,15 @@ public interface Calls {
   Calls at(MemberId member);
 
   /**
+   * Finds a way to the member with this ID: through one of the connection's endpoints, or else at a
+   * URL that the member advertises. The future completes on a background thread, within the call
+   * timeout. The caller must close the route.
+   */
+  default CompletableFuture<MemberRoute> reach(MemberId member, String operation) {
+    return CompletableFuture.completedFuture(new MemberRoute(background().at(member), () -> {}));
+  }
+
+  /**
    * Returns a copy whose streams avoid {@code members} as long as any other member is connected.
    */
   Calls avoiding(Set<MemberKey> members);

@@ -86,7 +86,8 @@ class EndpointChannelTest {
               scheduler::executeBlocking,
               scheduler,
               new ProbeCredentials(() -> null, () -> false),
-              false),
+              false,
+              null),
           List.of(Endpoint.parse(server.endpoint())));
 
   private final class Listener implements ChannelListener {

@@ -11,15 +11,16 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.cluster.internal.AlarmLists;
+import dev.rondo.etcd.cluster.internal.SnapshotSink;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.DefragmentRequest;
 import dev.rondo.etcd.wire.HashKVRequest;
-import dev.rondo.etcd.wire.MoveLeaderRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /**
  * The asynchronous form of {@link MaintenanceClient}: inspects and maintains individual etcd
@@ -77,10 +78,11 @@ public class AsyncMaintenanceClient {
    */
   public CompletableFuture<MemberStatus> statusOfMember(MemberId member) {
     requireNonNull(member, "member");
-    return status(calls.at(member));
+    return MemberCalls.call(
+        calls, member, Rpcs.Maintenance.STATUS.operation(), AsyncMaintenanceClient::status);
   }
 
-  private static CompletableFuture<MemberStatus> status(Calls pinned) {
+  static CompletableFuture<MemberStatus> status(Calls pinned) {
     return pinned.call(
         Rpcs.Maintenance.STATUS,
         StatusRequest.getDefaultInstance(),
@@ -159,10 +161,30 @@ public class AsyncMaintenanceClient {
   /** Defragments the member with this ID. See {@link MaintenanceClient#defragmentMember}. */
   public CompletableFuture<Void> defragmentMember(MemberId member) {
     requireNonNull(member, "member");
-    return defragment(calls.at(member));
+    return MemberCalls.call(
+        calls, member, Rpcs.Maintenance.DEFRAGMENT.operation(), AsyncMaintenanceClient::defragment);
   }
 
-  private static CompletableFuture<Void> defragment(Calls pinned) {
+  /** Defragments all voting members. See {@link MaintenanceClient#defragmentCluster()}. */
+  public CompletableFuture<List<DefragmentedMember>> defragmentCluster() {
+    return defragmentCluster(options -> {});
+  }
+
+  /**
+   * Defragments all voting members, with options. See {@link
+   * MaintenanceClient#defragmentCluster()}. If you cancel the future, no further member is started,
+   * but a member that is defragmenting completes its work.
+   */
+  public CompletableFuture<List<DefragmentedMember>> defragmentCluster(
+      Consumer<DefragmentOptions> options) {
+    DefragmentOptions chosen = new DefragmentOptions();
+    requireNonNull(options, "options").accept(chosen);
+    return calls.observe(
+        ClusterDefragmentation.OPERATION,
+        steps -> new ClusterDefragmentation(steps, chosen).start());
+  }
+
+  static CompletableFuture<Void> defragment(Calls pinned) {
     return pinned.call(
         Rpcs.Maintenance.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), answer -> null);
   }
@@ -178,7 +200,8 @@ public class AsyncMaintenanceClient {
   public CompletableFuture<KeyValueHash> hashKvOfMember(MemberId member, Revision revision) {
     requireNonNull(revision, "revision");
     requireNonNull(member, "member");
-    return hashKv(calls.at(member), revision);
+    return MemberCalls.call(
+        calls, member, Rpcs.Maintenance.HASH_KV.operation(), pinned -> hashKv(pinned, revision));
   }
 
   private static CompletableFuture<KeyValueHash> hashKv(Calls pinned, Revision revision) {
@@ -199,10 +222,9 @@ public class AsyncMaintenanceClient {
     if (target.isNone()) {
       throw new IllegalArgumentException("target must be a valid member ID, but was 0");
     }
-    return calls.call(
-        Rpcs.Maintenance.MOVE_LEADER,
-        MoveLeaderRequest.newBuilder().setTargetID(target.value()).build(),
-        answer -> null);
+    return calls.observe(
+        Rpcs.Maintenance.MOVE_LEADER.operation(),
+        steps -> new LeaderTransfer(steps, target).start());
   }
 
   /**
@@ -226,7 +248,25 @@ public class AsyncMaintenanceClient {
     requireNonNull(file, "file");
     requireNonNull(progress, "progress");
     requireNonNull(endpoint, "endpoint");
-    return snapshot(steps -> steps.at(endpoint), String.valueOf(endpoint), file, progress);
+    return snapshot(endpoint, intoFile(file, progress));
+  }
+
+  /**
+   * Writes a backup of the member at an endpoint to a stream. See {@link
+   * MaintenanceClient#snapshot(Endpoint, OutputStream)}. If you cancel the future, a write to
+   * {@code out} that has already begun may still finish.
+   */
+  public CompletableFuture<StreamedSnapshot> snapshot(Endpoint endpoint, OutputStream out) {
+    requireNonNull(out, "out");
+    requireNonNull(endpoint, "endpoint");
+    return snapshot(endpoint, origin -> new SnapshotOutput(out, origin));
+  }
+
+  private <T> CompletableFuture<T> snapshot(
+      Endpoint endpoint, Function<SnapshotCall.Origin, SnapshotSink<T>> sinks) {
+    return calls.observe(
+        Rpcs.Maintenance.SNAPSHOT.operation(),
+        steps -> new SnapshotCall<>(steps, steps.at(endpoint), endpoint.toString(), sinks).start());
   }
 
   /**
@@ -246,20 +286,43 @@ public class AsyncMaintenanceClient {
     requireNonNull(file, "file");
     requireNonNull(progress, "progress");
     requireNonNull(member, "member");
-    return snapshot(steps -> steps.at(member), "member " + member, file, progress);
+    return snapshotOfMember(member, intoFile(file, progress));
   }
 
-  private CompletableFuture<Snapshot> snapshot(
-      UnaryOperator<Calls> pin, String source, Path file, SnapshotProgress progress) {
+  /**
+   * Writes a backup of the member with this ID to a stream. Otherwise works like {@link
+   * #snapshot(Endpoint, OutputStream)}.
+   */
+  public CompletableFuture<StreamedSnapshot> snapshotOfMember(MemberId member, OutputStream out) {
+    requireNonNull(out, "out");
+    requireNonNull(member, "member");
+    return snapshotOfMember(member, origin -> new SnapshotOutput(out, origin));
+  }
+
+  private <T> CompletableFuture<T> snapshotOfMember(
+      MemberId member, Function<SnapshotCall.Origin, SnapshotSink<T>> sinks) {
+    String operation = Rpcs.Maintenance.SNAPSHOT.operation();
+    return calls.observe(
+        operation,
+        steps ->
+            MemberCalls.run(
+                steps,
+                member,
+                operation,
+                pinned ->
+                    new SnapshotCall<>(steps.background(), pinned, "member " + member, sinks)
+                        .start()));
+  }
+
+  private static Function<SnapshotCall.Origin, SnapshotSink<Snapshot>> intoFile(
+      Path file, SnapshotProgress progress) {
     Path target = file.toAbsolutePath();
     Path folder = target.getParent();
     if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(target)) {
       throw new IllegalArgumentException(
           "file must be the path of a file in an existing directory, but was \"" + file + '"');
     }
-    return calls.observe(
-        Rpcs.Maintenance.SNAPSHOT.operation(),
-        steps -> new SnapshotCall(steps, pin.apply(steps), source, target, progress).start());
+    return origin -> new SnapshotFile(target, progress, origin);
   }
 
   @Override

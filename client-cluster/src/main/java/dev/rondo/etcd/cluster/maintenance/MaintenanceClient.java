@@ -12,22 +12,20 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Inspects and maintains individual etcd members: reads their status, defragments them, hashes
- * their data and takes backups. Also lists and disarms alarms, and transfers the leadership. Get an
- * instance from {@code Etcd.maintenance()} or {@link #over}. Immutable and thread-safe.
+ * Inspects and maintains etcd members: reads their status, defragments them, hashes their data and
+ * takes backups. Also lists and disarms alarms, and transfers the leadership. Get an instance from
+ * {@code Etcd.maintenance()} or {@link #over}. Immutable and thread-safe.
  *
  * <pre>{@code
  * MaintenanceClient maintenance = MaintenanceClient.over(connection);
  * Endpoint endpoint = Endpoint.parse("https://10.0.0.1:2379");
- * MemberStatus status = maintenance.status(endpoint);
- * if (status.dbSizeInUse() < status.dbSize() / 2) {
- *   maintenance.defragment(endpoint);
- * }
+ * maintenance.defragmentCluster();
  * maintenance.snapshot(endpoint, Path.of("backup.db"));
  * }</pre>
  *
@@ -41,13 +39,18 @@ import java.util.function.Consumer;
  *       balancer or a Kubernetes Service, the request goes to the first member in {@link
  *       EndpointStatus#members}.
  *   <li><b>By member ID.</b> A method that takes a {@link MemberId}, such as {@link
- *       #statusOfMember}, can reach any of the members behind such an endpoint. It waits for a
- *       connection to that member, and fails with {@link Code#UNAVAILABLE} if there is none when
- *       the call timeout expires.
+ *       #statusOfMember}, can reach any member. If no endpoint leads to the member, the client
+ *       connects to the member's advertised client URL for this call, with the client's TLS
+ *       settings and {@linkplain dev.rondo.etcd.balancer.MemberSync.Builder#mapping URL mapping}.
+ *       It sends a password or token only after the server has reported the right cluster ID and
+ *       member ID. If that does not work, the call fails with {@link Code#UNAVAILABLE} after about
+ *       3 s. While an endpoint is disconnected or leads to several members, the call instead waits
+ *       for the member until the call timeout expires.
  * </ul>
  *
- * <p>Behind an L7 (gRPC) load balancer such as nginx, you cannot select a member in either way,
- * because the load balancer chooses the member for each request.
+ * <p>Behind an L7 (gRPC) load balancer such as nginx, the load balancer chooses the member for each
+ * request. You can then select a member only by its ID, and only if its advertised URL is
+ * reachable.
  *
  * <p>The methods block; {@link #async()} returns a client that does not. If a call fails, the
  * method throws an {@link EtcdException}.
@@ -139,8 +142,8 @@ public class MaintenanceClient {
    * Disarms (clears) an alarm.
    *
    * <p>etcd raises the alarm again if its cause persists. So before you disarm {@link
-   * AlarmType#NOSPACE}, free space: compact the history, and then {@linkplain #defragment
-   * defragment} each member.
+   * AlarmType#NOSPACE}, free space: compact the history, and then call {@link
+   * #defragmentCluster()}.
    *
    * @return a list that contains the disarmed alarm, or an empty list if the alarm was not active
    */
@@ -160,7 +163,7 @@ public class MaintenanceClient {
    *
    * <p>The leader cannot renew leases while it defragments, so clients may lose their leases and
    * locks. Before you defragment the leader, {@linkplain #moveLeader transfer the leadership} to
-   * another member.
+   * another member. {@link #defragmentCluster()} takes care of all this.
    */
   public void defragment(Endpoint endpoint) {
     Blocking.await(direct.defragment(endpoint));
@@ -169,6 +172,33 @@ public class MaintenanceClient {
   /** Defragments the member with this ID. Otherwise works like {@link #defragment}. */
   public void defragmentMember(MemberId member) {
     Blocking.await(direct.defragmentMember(member));
+  }
+
+  /**
+   * Defragments all voting members while the cluster keeps serving, and returns their sizes in the
+   * order of their turns. One endpoint is enough, because members are selected by their ID.
+   *
+   * <p>The client defragments one member at a time, followers first. Before the leader's turn, it
+   * transfers the leadership to another member, which then remains the leader. It starts a step
+   * only if every voting member serves linearizable reads, and waits for that for up to the call
+   * timeout. Each member may take up to {@link DefragmentOptions#memberTimeout}. Learners are left
+   * out, because etcd does not let them defragment.
+   *
+   * <p>The call works while {@link AlarmType#NOSPACE} is raised. It neither compacts the history
+   * nor disarms alarms. It does not exclude other clients, so run only one such call at a time.
+   *
+   * @throws EtcdException if a step fails, in which case no further step is taken. The code is
+   *     {@link Code#UNHEALTHY} if a voting member is down or cannot be reached, and {@link
+   *     Code#FAILED_PRECONDITION} if the cluster has fewer than three voting members. The message
+   *     lists the members that were defragmented. You can safely repeat the call.
+   */
+  public List<DefragmentedMember> defragmentCluster() {
+    return Blocking.await(direct.defragmentCluster());
+  }
+
+  /** Like {@link #defragmentCluster()}, but with options, such as a listener for the progress. */
+  public List<DefragmentedMember> defragmentCluster(Consumer<DefragmentOptions> options) {
+    return Blocking.await(direct.defragmentCluster(options));
   }
 
   /**
@@ -198,13 +228,13 @@ public class MaintenanceClient {
    * Transfers the etcd (Raft) leadership to another member.
    *
    * <p>Only the current leader accepts this request. The client therefore tries one endpoint after
-   * another until it reaches the leader.
+   * another until it reaches the leader, and also tries the leader's advertised URL.
    *
    * @param target the ID of the voting member that is to become the leader. If the member is a
    *     learner or is not in the cluster, the call fails with {@link Code#BAD_LEADER_TRANSFEREE}.
    * @throws IllegalArgumentException if {@code target} is {@link MemberId#NONE}
    * @throws EtcdException if the call fails, for example with {@link Code#NOT_LEADER} if the client
-   *     has not reached the leader at any of its endpoints when the timeout expires
+   *     has not reached the leader when the timeout expires
    */
   public void moveLeader(MemberId target) {
     Blocking.await(direct.moveLeader(target));
@@ -252,6 +282,33 @@ public class MaintenanceClient {
    */
   public Snapshot snapshot(Endpoint endpoint, Path file, SnapshotProgress progress) {
     return Blocking.await(direct.snapshot(endpoint, file, progress));
+  }
+
+  /**
+   * Writes a backup (snapshot) of the member at an endpoint to a stream, for example to encrypt and
+   * upload it without a temporary file. The checks for a quorum and the timeouts are those of
+   * {@link #snapshot(Endpoint, Path, SnapshotProgress)}.
+   *
+   * <p>The client writes to {@code out} on the connection's own threads, and downloads only as fast
+   * as the stream takes the data. It flushes the stream at the end, but does not close it.
+   *
+   * <p>The digest can only be verified after the last byte. <b>If the call fails, discard what has
+   * been written.</b>
+   *
+   * @throws java.io.UncheckedIOException if {@code out} throws an {@code IOException}
+   * @throws EtcdException if the download fails, for example with {@link Code#MALFORMED_RESPONSE}
+   *     if the data is incomplete or does not match its digest
+   */
+  public StreamedSnapshot snapshot(Endpoint endpoint, OutputStream out) {
+    return Blocking.await(direct.snapshot(endpoint, out));
+  }
+
+  /**
+   * Writes a backup of the member with this ID to a stream. Otherwise works like {@link
+   * #snapshot(Endpoint, OutputStream)}.
+   */
+  public StreamedSnapshot snapshotOfMember(MemberId member, OutputStream out) {
+    return Blocking.await(direct.snapshotOfMember(member, out));
   }
 
   /**

@@ -27,4 +27,11 @@ public record Snapshot(
     Bytes digest,
     Revision revision,
     Optional<String> version,
-    boolean mayBeOld) {}
+    boolean mayBeOld) {
+  /** Shows the digest in hexadecimal form. */
+  @Override
+  public String toString() {
+    return "Snapshot[file=%s, size=%s, digest=%s, revision=%s, version=%s, mayBeOld=%s]"
+        .formatted(file, size, digest.hex(), revision, version, mayBeOld);
+  }
+}

@@ -10,9 +10,11 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.cluster.internal.QuorumRead;
+import dev.rondo.etcd.cluster.internal.SnapshotDownload;
+import dev.rondo.etcd.cluster.internal.SnapshotSink;
+import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>With a quorum, it waits until the member is up to date, and then downloads the backup.
  * </ol>
  */
-final class SnapshotCall {
+final class SnapshotCall<T> {
   private static final String OPERATION = Rpcs.Maintenance.SNAPSHOT.operation();
 
   /** The interval at which a learner is asked whether it has caught up. */
@@ -39,27 +41,35 @@ final class SnapshotCall {
   private final Calls anyMember;
   private final Calls member;
   private final String source;
-  private final Path target;
-  private final SnapshotProgress progress;
-  private final OperationFuture<Snapshot> result;
+  private final Function<Origin, SnapshotSink<T>> sinks;
+  private final OperationFuture<T> result;
+
+  /**
+   * What is known about one download before it starts.
+   *
+   * @param source describes the endpoint or member, for error messages
+   * @param required the revision that the backup must contain; null if no quorum has confirmed one
+   * @param isCheckedMember whether the backup comes from the member that has reached that revision.
+   *     That is not certain behind an L7 load balancer.
+   */
+  record Origin(String source, @Nullable Revision required, boolean isCheckedMember) {}
 
   /**
    * Creates the call.
    *
    * @param pinned {@code calls}, pinned to the endpoint or member that {@code source} describes
    */
-  SnapshotCall(Calls calls, Calls pinned, String source, Path target, SnapshotProgress progress) {
+  SnapshotCall(Calls calls, Calls pinned, String source, Function<Origin, SnapshotSink<T>> sinks) {
     this.anyMember = calls.background();
     this.member = pinned.background();
     this.source = source;
-    this.target = target;
-    this.progress = progress;
+    this.sinks = sinks;
     this.result =
         new OperationFuture<>(
             OPERATION, WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
   }
 
-  CompletableFuture<Snapshot> start() {
+  CompletableFuture<T> start() {
     step(
         status(member),
         (status, failure) -> {
@@ -79,12 +89,12 @@ final class SnapshotCall {
         QuorumRead.beforeSnapshot(anyMember),
         (quorum, failure) -> {
           if (quorum == null) {
-            download(null, /* mayRepeat= */ false);
+            downloadUnconfirmed();
           } else if (isLearner) {
             awaitLearner(quorum.getRevision(), new SharedDeadline(member, OPERATION));
           } else {
             // The member that has confirmed the quorum may itself have diverged.
-            awaitVoter(Math.max(quorum.getRevision(), member.history().latest().revision()));
+            awaitVoter(Math.max(quorum.getRevision(), anyMember.history().latest().revision()));
           }
         });
   }
@@ -96,9 +106,9 @@ final class SnapshotCall {
           if (own == null) {
             result.end(null, notUpToDate(failure));
           } else if (own.getRevision() < revision) {
-            download(null, /* mayRepeat= */ false); // the member has diverged, so this is a rescue
+            downloadUnconfirmed(); // the member has diverged, so this is a rescue
           } else {
-            download(Wire.revision(revision), /* mayRepeat= */ true);
+            downloadConfirmed(own, revision);
           }
         });
   }
@@ -109,7 +119,7 @@ final class SnapshotCall {
         status(deadline.calls()),
         (status, failure) -> {
           if (status != null && status.getHeader().getRevision() >= revision) {
-            download(Wire.revision(revision), /* mayRepeat= */ true);
+            downloadConfirmed(status.getHeader(), revision);
           } else if (status == null || deadline.nanosLeft() <= POLL_INTERVAL.toNanos()) {
             result.end(null, notUpToDate(failure));
           } else {
@@ -120,18 +130,33 @@ final class SnapshotCall {
         });
   }
 
+  private void downloadUnconfirmed() {
+    download(member, new Origin(source, null, false), /* mayRepeat= */ false);
+  }
+
+  /** Downloads from the member that has sent {@code checked}, if the client can choose it. */
+  private void downloadConfirmed(ResponseHeader checked, long revision) {
+    boolean canChoose =
+        member.memberWithId(checked.getMemberId()).isPresent() && checked.getMemberId() != 0;
+    download(
+        canChoose ? QuorumRead.atResponder(member, checked) : member,
+        new Origin(source, Wire.revision(revision), canChoose),
+        /* mayRepeat= */ true);
+  }
+
   /**
    * Downloads the backup. A proxy may pass the request to another member than the one that has been
-   * checked, so the download checks the revision again. That other member may lag for only a
+   * checked, so a file is checked for the revision again. That other member may lag for only a
    * moment, so a backup that is too old is downloaded once more.
    */
-  private void download(@Nullable Revision required, boolean mayRepeat) {
-    var download = new SnapshotDownload(member, source, target, progress, required);
+  private void download(Calls from, Origin origin, boolean mayRepeat) {
+    SnapshotSink<T> sink = sinks.apply(origin);
+    var download = new SnapshotDownload<>(from, source, sink);
     step(
         download,
         (snapshot, failure) -> {
-          if (mayRepeat && download.wasTooOld()) {
-            download(required, /* mayRepeat= */ false);
+          if (mayRepeat && sink instanceof SnapshotFile file && file.wasTooOld()) {
+            download(from, origin, /* mayRepeat= */ false);
           } else {
             result.end(snapshot, failure);
           }

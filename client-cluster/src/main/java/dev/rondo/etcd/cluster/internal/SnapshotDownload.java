@@ -1,10 +1,9 @@
-package dev.rondo.etcd.cluster.maintenance;
+package dev.rondo.etcd.cluster.internal;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.DurationText;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
@@ -13,15 +12,10 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
-import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,32 +24,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads one snapshot from a member to a file, and is also the future for the result.
+ * Downloads one snapshot from a member into a {@link SnapshotSink}, and verifies its digest. It is
+ * also the future for the result.
  *
- * <p>etcd streams the snapshot in chunks. This class requests the next chunk only after it has
- * written the previous one. It writes the chunks in the stream listener, which runs on the
- * connection's own threads.
+ * <p>etcd streams the snapshot in chunks. This class requests the next chunk only after the sink
+ * has taken the previous one, so a slow sink needs no memory. It calls the sink in the stream
+ * listener, which runs on the connection's own threads.
  */
-final class SnapshotDownload extends OperationFuture<Snapshot>
+public final class SnapshotDownload<T> extends OperationFuture<T>
     implements StreamListener<SnapshotResponse> {
   private static final int PAGE_SIZE = 512; // etcd's page sizes are multiples of this
   private static final int DIGEST_SIZE = 32;
   private static final long NOTHING = -1;
 
   private final Calls calls; // pinned to one endpoint or member
-  private final String source;
-  private final Path target;
-  private final SnapshotProgress progress;
-  private final @Nullable Revision required;
-  private final PartFile part;
-  private volatile boolean wasTooOld;
+  private final @Nullable String source;
+  private final SnapshotSink<T> sink;
+  private volatile boolean hasWritten;
   private volatile @Nullable RpcStream<SnapshotRequest> stream; // null until it is opened
   private final AtomicBoolean hasFailed = new AtomicBoolean();
   private volatile long awaited = NOTHING; // number of the awaited chunk, or NOTHING
 
   // Only the stream listener's callbacks, which run one at a time, access the following fields.
   private final TrailingDigest digest = new TrailingDigest();
-  private Revision revision = Revision.NONE;
   private Optional<String> version = Optional.empty();
   private long requestedChunks;
   private final TokenRenewals tokenRenewals = new TokenRenewals();
@@ -65,15 +56,9 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
    * Creates a download, which does nothing until {@link #start} is called.
    *
    * @param source describes the endpoint or member to which {@code calls} is pinned, for error
-   *     messages
-   * @param required the revision that the backup must contain; null if no quorum has confirmed one
+   *     messages; null if {@code calls} may go to any member
    */
-  SnapshotDownload(
-      Calls calls,
-      String source,
-      Path target,
-      SnapshotProgress progress,
-      @Nullable Revision required) {
+  public SnapshotDownload(Calls calls, @Nullable String source, SnapshotSink<T> sink) {
     super(
         Rpcs.Maintenance.SNAPSHOT.operation(),
         WriteOutcome.NOT_APPLIED,
@@ -81,14 +66,11 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
         calls.completion());
     this.calls = calls;
     this.source = source;
-    this.target = target;
-    this.progress = progress;
-    this.required = required;
-    this.part = new PartFile(target);
+    this.sink = sink;
   }
 
   /** Opens the stream and starts the timer that detects a stall. Must be called only once. */
-  void start() {
+  public void start() {
     open();
     checkProgressLater(NOTHING);
   }
@@ -146,25 +128,20 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     }
     try {
       store(message);
-      progress.onProgress(size, message.getRemainingBytes());
       requestChunk(Objects.requireNonNull(stream));
-    } catch (IOException e) {
-      fail(unwritable(e));
     } catch (Throwable e) {
       fail(e);
     }
   }
 
-  private void store(SnapshotResponse message) throws IOException {
-    if (message.hasHeader()) {
-      revision = Wire.revision(message.getHeader().getRevision());
-    }
+  private void store(SnapshotResponse message) {
     if (!message.getVersion().isEmpty()) {
       version = Optional.of(message.getVersion());
     }
     digest.add(message.getBlob().asReadOnlyByteBuffer());
-    part.append(message.getBlob().asReadOnlyByteBuffer());
     size += message.getBlob().size();
+    hasWritten = true;
+    sink.write(message);
   }
 
   @Override
@@ -176,21 +153,12 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     }
     if (failure != null) {
       fail(failure);
-      return;
-    }
-    try {
-      Bytes checked = checkedDigest();
-      if (revision.equals(Revision.NONE)) {
-        revision = part.read(SnapshotRevision::of);
+    } else if (!isDone() && !hasFailed.get()) {
+      try {
+        end(sink.finish(size, checkedDigest(), version), null);
+      } catch (Throwable e) {
+        fail(e);
       }
-      checkRevision();
-      part.moveToTarget();
-      Snapshot snapshot = new Snapshot(target, size, checked, revision, version, required == null);
-      end(snapshot, null);
-    } catch (IOException e) {
-      fail(unwritable(e));
-    } catch (EtcdException e) {
-      fail(e);
     }
   }
 
@@ -203,52 +171,6 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     return size == 0
         && !isDone()
         && tokenRenewals.tryAnother(failure.code(), TokenRejection.MAX_TOKEN_RENEWALS);
-  }
-
-  /** Returns whether the download has failed because the backup lacks the required revision. */
-  boolean wasTooOld() {
-    return wasTooOld;
-  }
-
-  private void checkRevision() throws IOException {
-    if (revision.equals(Revision.NONE)) {
-      return; // the format of the file is unknown
-    }
-    if (required == null) {
-      requireNotOlderThanTarget();
-    } else if (revision.compareTo(required) < 0) {
-      wasTooOld = true;
-      throw failure(
-          Code.UNAVAILABLE,
-          "the backup ends at revision "
-              + revision
-              + ", but the cluster had reached revision "
-              + required
-              + ". A proxy may have chosen a lagging member; take the snapshot again, or connect"
-              + " to a healthy member directly",
-          null);
-    }
-  }
-
-  private void requireNotOlderThanTarget() throws IOException {
-    if (!Files.isRegularFile(target)) {
-      return;
-    }
-    try (FileChannel existing = FileChannel.open(target)) {
-      Revision kept = SnapshotRevision.of(existing);
-      if (revision.compareTo(kept) < 0) {
-        throw failure(
-            Code.FAILED_PRECONDITION,
-            "no quorum has confirmed the backup, and its revision "
-                + revision
-                + " is lower than the revision "
-                + kept
-                + " of the backup in "
-                + target
-                + ". Take the snapshot from another member, or save it to another file",
-            null);
-      }
-    }
   }
 
   private Bytes checkedDigest() {
@@ -275,14 +197,25 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   }
 
   /**
-   * Cancels the stream, deletes the temporary file, and only then fails the future. Failures after
-   * the first are ignored.
+   * Cancels the stream, lets the sink clean up, and only then fails the future. Failures after the
+   * first are ignored.
    */
   private void fail(Throwable failure) {
     if (hasFailed.compareAndSet(false, true)) {
       stop(failure);
-      end(null, failure);
+      end(null, failure instanceof EtcdException known ? withAdvice(known) : failure);
     }
+  }
+
+  private EtcdException withAdvice(EtcdException failure) {
+    return hasWritten && !sink.canDiscard()
+        ? EtcdException.of(
+            failure.code(),
+            failure.outcome(),
+            operation(),
+            failure.reason() + ". " + SnapshotSink.DISCARD_ADVICE,
+            failure)
+        : failure;
   }
 
   private void stop(Throwable failure) {
@@ -291,7 +224,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
       opened.cancel("the snapshot was cancelled");
     }
     try {
-      part.discard();
+      sink.discard();
     } catch (IOException e) {
       failure.addSuppressed(e);
     }
@@ -304,7 +237,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
 
   @Override
   protected EtcdException abandonment(Code code, String detail, Throwable cause) {
-    return failure(code, detail, cause);
+    return withAdvice(failure(code, detail, cause));
   }
 
   private EtcdException timedOut(Duration timeout) {
@@ -322,14 +255,6 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
         WriteOutcome.NOT_APPLIED,
         new EtcdException.Call(operation(), source, 1),
         detail,
-        cause);
-  }
-
-  private UncheckedIOException unwritable(IOException cause) {
-    return new UncheckedIOException(
-        "snapshot: cannot write "
-            + target
-            + ". Check that the directory is writable and has enough free space",
         cause);
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.cluster.maintenance;
+package dev.rondo.etcd.cluster.internal;
 
 import dev.rondo.etcd.api.Bytes;
 import java.nio.ByteBuffer;
