@@ -25,7 +25,9 @@ import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import dev.rondo.etcd.wire.StatusResponse;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -190,6 +192,50 @@ class SnapshotDownloadTest {
     assertThat(first.get()).isEqualTo(second.get());
     assertThat(file).hasBinaryContent(whole());
     assertNothingElseIsLeft();
+  }
+
+  @Test
+  void writesToAStreamWhichItFlushesButLeavesOpen() throws Exception {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
+      var snapshot = maintenance.async().snapshot(ENDPOINT, out);
+
+      deliver(whole(), 1000);
+      stream().end();
+
+      assertThat(snapshot.get().size()).isEqualTo(whole().length);
+      assertThat(snapshot.get().toString()).contains(Bytes.of(sha256(DATA)).hex());
+      assertThat(file).hasBinaryContent(whole());
+      out.write(1);
+      out.flush();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void saysThatACorruptOrTruncatedStreamMustBeDiscarded(boolean isTruncated) {
+    byte[] damaged = isTruncated ? DATA.clone() : whole();
+    damaged[5000] ^= 1;
+    var snapshot = maintenance.async().snapshot(ENDPOINT, OutputStream.nullOutputStream());
+
+    deliver(damaged, 4096);
+    stream().end();
+
+    EtcdException failure = failureOf(snapshot, EtcdException.class);
+    assertThat(failure.code()).isEqualTo(Code.MALFORMED_RESPONSE);
+    assertThat(failure).hasMessageContaining("must be discarded");
+  }
+
+  @Test
+  void stopsTheDownloadIfTheStreamCannotBeWritten() throws Exception {
+    OutputStream closed = OutputStream.nullOutputStream();
+    closed.close();
+    var snapshot = maintenance.async().snapshot(ENDPOINT, closed);
+
+    deliver(Arrays.copyOf(DATA, 4096), 4096);
+
+    assertThat(failureOf(snapshot, UncheckedIOException.class))
+        .hasMessageContaining("must be discarded");
+    assertThat(stream().isCancelled()).isTrue();
   }
 
   @Test
