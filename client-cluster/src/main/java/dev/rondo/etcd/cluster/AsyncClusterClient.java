@@ -6,7 +6,6 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Operations;
@@ -27,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The asynchronous form of {@link ClusterClient}: lists and changes the members of an etcd cluster,
@@ -41,11 +39,9 @@ import java.util.function.Supplier;
  */
 public class AsyncClusterClient {
   private final Calls calls;
-  private final Supplier<Connection> connector; // opens a separate connection
 
-  AsyncClusterClient(Calls calls, Supplier<Connection> connector) {
+  AsyncClusterClient(Calls calls) {
     this.calls = calls;
-    this.connector = connector;
   }
 
   /**
@@ -64,7 +60,7 @@ public class AsyncClusterClient {
    */
   public AsyncClusterClient with(CallSettings settings) {
     requireNonNull(settings, "settings");
-    return new AsyncClusterClient(calls.with(settings), connector);
+    return new AsyncClusterClient(calls.with(settings));
   }
 
   /** Checks whether the cluster has a quorum. See {@link ClusterClient#checkQuorum}. */
@@ -123,7 +119,7 @@ public class AsyncClusterClient {
   private CompletableFuture<MemberAdded> failWithLearners(Calls calls, EtcdException rejection) {
     return Operations.chain(
         rejection.operation(),
-        new AsyncClusterClient(calls.background(), connector).list(),
+        new AsyncClusterClient(calls.background()).list(),
         (members, failure) -> {
           throw members == null ? rejection : MembershipErrors.withLearners(rejection, members);
         });
@@ -161,7 +157,7 @@ public class AsyncClusterClient {
                   StatusRequest.getDefaultInstance(),
                   status -> List.of(status.getVersion())),
               (versions, failure) ->
-                  new AsyncClusterClient(deadline.calls(), connector)
+                  new AsyncClusterClient(deadline.calls())
                       .promote(member, versions == null ? List.of() : versions));
         });
   }
@@ -175,7 +171,6 @@ public class AsyncClusterClient {
   CompletableFuture<List<Member>> promote(MemberId member, List<String> versions) {
     return MemberPromotion.call(
         calls,
-        connector,
         Rpcs.Cluster.PROMOTE,
         MemberPromoteRequest.newBuilder().setID(checked(member)).build(),
         answer -> {

@@ -11,7 +11,6 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.cluster.internal.SeparateConnections;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +63,7 @@ public class ClusterClient {
     this.calls = calls;
     this.endpoints = endpoints;
     this.connector = connector;
-    this.direct = new AsyncClusterClient(calls, connector);
+    this.direct = new AsyncClusterClient(calls);
   }
 
   /**
@@ -116,7 +115,7 @@ public class ClusterClient {
    * minutes and exist only in blocking form.
    */
   public AsyncClusterClient async() {
-    return new AsyncClusterClient(calls.async(), connector);
+    return new AsyncClusterClient(calls.async());
   }
 
   /**

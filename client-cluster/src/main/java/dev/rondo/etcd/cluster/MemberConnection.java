@@ -2,7 +2,6 @@ package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.cluster.internal.SeparateConnections;
 import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;

@@ -4,10 +4,9 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
+import dev.rondo.etcd.balancer.internal.MemberRoute;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -51,33 +49,24 @@ public final class MemberPromotion<T> {
 
   private final Calls calls;
   private final SharedDeadline deadline;
-  private final Supplier<Connection> connector;
   private final Function<Calls, CompletableFuture<T>> send;
 
-  private MemberPromotion(
-      Calls calls, Supplier<Connection> connector, Function<Calls, CompletableFuture<T>> send) {
+  private MemberPromotion(Calls calls, Function<Calls, CompletableFuture<T>> send) {
     this.calls = calls;
     this.deadline = new SharedDeadline(calls, OPERATION);
-    this.connector = connector;
     this.send = send;
   }
 
   /**
    * Sends {@code request}, which promotes a learner. Fails with {@code FAILED_PRECONDITION} if only
    * the leader may receive the request, and the client cannot reach the leader.
-   *
-   * @param connector opens one of the {@link SeparateConnections}, if the leader is not connected
    */
   public static <Q, R, T> CompletableFuture<T> call(
-      Calls calls,
-      Supplier<Connection> connector,
-      Rpc<Q, R> rpc,
-      Q request,
-      Function<R, T> result) {
+      Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
     Function<Calls, CompletableFuture<T>> send =
         target -> MemberChanges.call(target, rpc, request, result);
     return calls.hasCredentials()
-        ? calls.observe(OPERATION, steps -> new MemberPromotion<>(steps, connector, send).start())
+        ? calls.observe(OPERATION, steps -> new MemberPromotion<>(steps, send).start())
         : send.apply(calls);
   }
 
@@ -142,63 +131,26 @@ public final class MemberPromotion<T> {
         members ->
             status.getHeader().getMemberId() == leader && !hasSeveralVoters(members)
                 ? send.apply(deadline.calls()) // a proxy hides the only voter's ID
-                : sendOverSeparateConnection(status, members));
+                : sendToAdvertisedUrl(status));
   }
 
   private static boolean hasSeveralVoters(List<Member> members) {
     return members.stream().filter(member -> !member.getIsLearner()).count() > 1;
   }
 
-  private CompletableFuture<T> sendOverSeparateConnection(
-      StatusResponse status, List<Member> members) {
-    CompletableFuture<Calls> leader = new CompletableFuture<>();
+  private CompletableFuture<T> sendToAdvertisedUrl(StatusResponse status) {
+    CompletableFuture<MemberRoute> route =
+        step(calls).reach(MemberId.of(status.getLeader()), OPERATION);
     CompletableFuture<T> promotion =
         Operations.chain(
             OPERATION,
-            leader,
-            (reached, failure) ->
-                reached == null
+            route,
+            (leader, failure) ->
+                leader == null
                     ? leaderIsUnreachable(status, failure)
-                    : send.apply(reached.with(deadline.calls().settings())));
-    CompletableFuture<Object> over = promotion.handle((result, failure) -> null);
-    calls
-        .scheduler()
-        .afterOrAtClose(
-            Duration.ofNanos(deadline.nanosLeft()).plus(MAX_STEP_TIME),
-            () -> {
-              leader.completeExceptionally(notSent(Code.CLOSED, "the client was closed", null));
-              over.complete(null); // closing the separate connection fails a promotion in flight
-            });
-    calls
-        .background()
-        .executor()
-        .execute(
-            () -> {
-              try (Connection separate = connector.get()) {
-                leader.complete(reachLeader(separate, status, members));
-                over.join(); // keeps the connection open
-              } catch (RuntimeException | Error e) {
-                leader.completeExceptionally(e);
-              }
-            });
+                    : send.apply(leader.calls().with(deadline.calls().settings())));
+    var unused = promotion.handle((result, failure) -> route.thenAccept(MemberRoute::close));
     return promotion;
-  }
-
-  /** Blocks until the leader has responded, and returns calls that go only to the leader. */
-  private Calls reachLeader(Connection separate, StatusResponse status, List<Member> members) {
-    separate.awaitReady(stepTime());
-    SeparateConnections.include(
-        separate,
-        members.stream()
-            .filter(member -> member.getID() == status.getLeader())
-            .flatMap(member -> member.getClientURLsList().stream())
-            .toList());
-    Calls leader = Calls.over(separate).at(MemberId.of(status.getLeader()));
-    long clusterId = Blocking.await(status(leader)).getHeader().getClusterId();
-    if (clusterId != status.getHeader().getClusterId()) {
-      throw new IllegalStateException("the endpoints now lead to another cluster");
-    }
-    return leader;
   }
 
   /** Starts again if the leader has changed, and otherwise fails with advice. */

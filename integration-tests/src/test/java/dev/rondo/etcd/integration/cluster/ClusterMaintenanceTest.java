@@ -172,9 +172,9 @@ class ClusterMaintenanceTest {
 
   @Test
   void doesNotMoveTheLeadershipWhenTheConnectionDoesNotReachTheLeader() {
-    start(3);
-    connection.close();
+    etcd = backend.cluster().members(3).proxied().start();
     EtcdMember follower = etcd.followers().get(0);
+    etcd.leader().proxy().refuse();
     connect(List.of(follower.endpoint()));
 
     var thrown =

@@ -33,6 +33,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -50,7 +51,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +115,9 @@ class PromotionWithAuthTest {
       assertNothingWasRejectedBy(leader);
     }
   }
+
+  private final RequestCounter memberLists =
+      RequestCounter.ofMessages(MemberListRequest.class::isInstance);
 
   @Test
   void promoteUsesTheClientsTlsSettingsAtTheLeader() {
@@ -200,12 +203,11 @@ class PromotionWithAuthTest {
         Etcd etcd =
             atFollower(guarded.cluster)
                 .user(ROOT, ROOT_PASSWORD)
-                .grpc(GrpcTuning.builder().interceptor(held).build())
+                .grpc(GrpcTuning.builder().interceptor(held).interceptor(memberLists).build())
                 .build()) {
       MemberId learner = startLearner(guarded.cluster, etcd);
       guarded.cluster.leader().proxy().refuse();
-      var promotion = etcd.cluster().with(call -> call.timeout(PATIENCE)).async().promote(learner);
-      await().until(PromotionWithAuthTest::isConnectingToTheLeader);
+      var promotion = promoteUntilConnecting(etcd, learner);
       held.isArmed = true;
       await().until(held.status::isDone);
 
@@ -228,8 +230,9 @@ class PromotionWithAuthTest {
     final CompletableFuture<Boolean> login = new CompletableFuture<>();
     volatile boolean isArmed;
 
-    private boolean isLastStatus(String method, Status end) {
-      return isArmed && method.endsWith("/Status") && end.isOk() && !isConnectingToTheLeader();
+    private boolean isLastStatus(String method, CallOptions options, Status end) {
+      boolean isProbe = !options.isWaitForReady();
+      return isArmed && method.endsWith("/Status") && end.isOk() && !isProbe;
     }
 
     @Override
@@ -246,7 +249,7 @@ class PromotionWithAuthTest {
                   Runnable close = () -> super.onClose(end, trailers);
                   if (status.isDone() && name.endsWith("/Authenticate")) {
                     login.complete(true);
-                  } else if (!(isLastStatus(name, end) && status.complete(close))) {
+                  } else if (!(isLastStatus(name, options, end) && status.complete(close))) {
                     close.run();
                   }
                 }
@@ -262,11 +265,12 @@ class PromotionWithAuthTest {
     try (Guarded guarded = Guarded.start(twoVoters(AFFECTED).proxied())) {
       EtcdMember leader = guarded.cluster.leader();
       CompletableFuture<?> promotion;
-      try (Etcd etcd = rootAtFollower(guarded.cluster)) {
+      GrpcTuning counting = GrpcTuning.builder().interceptor(memberLists).build();
+      try (Etcd etcd =
+          atFollower(guarded.cluster).user(ROOT, ROOT_PASSWORD).grpc(counting).build()) {
         MemberId learner = startLearner(guarded.cluster, etcd);
         leader.proxy().refuse();
-        promotion = etcd.cluster().with(call -> call.timeout(PATIENCE)).async().promote(learner);
-        await().until(PromotionWithAuthTest::isConnectingToTheLeader);
+        promotion = promoteUntilConnecting(etcd, learner);
       }
       leader.proxy().heal();
 
@@ -299,10 +303,12 @@ class PromotionWithAuthTest {
     }
   }
 
-  private static boolean isConnectingToTheLeader() {
-    return Thread.getAllStackTraces().values().stream()
-        .flatMap(Stream::of)
-        .anyMatch(frame -> frame.getMethodName().equals("reachLeader"));
+  /** Starts a promotion, and returns once it is looking for the leader's advertised URL. */
+  private CompletableFuture<?> promoteUntilConnecting(Etcd etcd, MemberId learner) {
+    memberLists.reset();
+    var promotion = etcd.cluster().with(call -> call.timeout(PATIENCE)).async().promote(learner);
+    await().until(() -> memberLists.count() >= 2); // for the number of voters, and for the URL
+    return promotion;
   }
 
   @Test

@@ -23,6 +23,7 @@ import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.cluster.maintenance.Snapshot;
+import dev.rondo.etcd.cluster.maintenance.StreamedSnapshot;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.CompanionFront;
@@ -49,7 +50,9 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +62,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -459,7 +464,7 @@ class GuideTest {
   }
 
   @Test
-  void backupAndRestore(@TempDir Path directory) {
+  void backupAndRestore(@TempDir Path directory) throws IOException {
     try (EtcdCluster real = EtcdBackend.real().get(0).cluster().members(1).start();
         Etcd etcd = Etcd.builder().endpoints(real.endpoints()).build()) {
       List<String> endpoints = real.endpoints();
@@ -471,6 +476,18 @@ class GuideTest {
 
       assertThat(shown).containsExactly(written);
       assertThat(directory.resolve("backup.db")).isNotEmptyFile();
+      shown.clear();
+
+      Endpoint source = Endpoint.parse(endpoints.get(0));
+      try (OutputStream out =
+          new GZIPOutputStream(Files.newOutputStream(directory.resolve("backup.db.gz")))) {
+        StreamedSnapshot streamed = etcd.maintenance().snapshot(source, out);
+        show(streamed.size());
+      }
+
+      try (var in = new GZIPInputStream(Files.newInputStream(directory.resolve("backup.db.gz")))) {
+        assertThat(shown).containsExactly((long) in.readAllBytes().length);
+      }
     }
   }
 

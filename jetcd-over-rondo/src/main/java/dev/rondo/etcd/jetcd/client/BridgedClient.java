@@ -62,7 +62,7 @@ public final class BridgedClient implements Client {
     leases = new BridgedLease(connection, calls, barrier, limits.firstRenewal());
     locks = new BridgedLock(calls.behind(barrier), queues, namespace);
     elections = new BridgedElection(calls.behind(barrier), queues, starter, namespace);
-    cluster = new BridgedCluster(connection, calls);
+    cluster = new BridgedCluster(calls);
     maintenance = new BridgedMaintenance(connection, calls);
     auth = new BridgedAuth(calls);
   }

@@ -1,12 +1,10 @@
 package dev.rondo.etcd.jetcd.client;
 
-import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.cluster.internal.MemberPromotion;
 import dev.rondo.etcd.cluster.internal.MemberUpdates;
-import dev.rondo.etcd.cluster.internal.SeparateConnections;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
@@ -29,11 +27,9 @@ import java.util.function.Function;
 
 /** Implements jetcd's {@link Cluster} client, which lists and changes the cluster's members. */
 final class BridgedCluster implements Cluster {
-  private final Connection connection;
   private final JetcdCalls calls;
 
-  BridgedCluster(Connection connection, JetcdCalls calls) {
-    this.connection = connection;
+  BridgedCluster(JetcdCalls calls) {
     this.calls = calls.failingAs(FailureStyle.ADMINISTRATION);
   }
 
@@ -67,7 +63,6 @@ final class BridgedCluster implements Cluster {
         () ->
             MemberPromotion.call(
                 calls.direct(),
-                () -> SeparateConnections.open(connection),
                 Messages.rpc(Rpcs.Cluster.PROMOTE, ClusterGrpc.getMemberPromoteMethod()),
                 MemberPromoteRequest.newBuilder().setID(memberId).build(),
                 MemberPromoteResponse::new));

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.cluster.internal;
+package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.Connection;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * the advertised URLs are added only after the connection has learnt its cluster ID from the
  * application's endpoints.
  */
-public final class SeparateConnections {
+final class SeparateConnections {
   private static final Logger log = LoggerFactory.getLogger(SeparateConnections.class);
 
   /** Matches a host name or an IP address. */
@@ -32,7 +32,7 @@ public final class SeparateConnections {
    * Opens a separate connection with the settings and endpoints of {@code client}. Endpoints that
    * are known to lead to a different cluster are left out, unless that would leave none.
    */
-  public static Connection open(Connection client) {
+  static Connection open(Connection client) {
     List<EndpointStatus> all = client.endpoints();
     List<EndpointStatus> own = all.stream().filter(each -> !isOfAnotherCluster(each)).toList();
     return client.connectTo(
@@ -50,7 +50,7 @@ public final class SeparateConnections {
    * @throws IllegalArgumentException if a URL would receive credentials in plaintext, and the
    *     application has not chosen that
    */
-  public static void include(Connection separate, List<String> advertised) {
+  static void include(Connection separate, List<String> advertised) {
     List<Endpoint> known = separate.endpoints().stream().map(EndpointStatus::endpoint).toList();
     separate.replaceEndpoints(
         texts(
