@@ -12,7 +12,7 @@
 
   <artifactId>rondo-example-recipes</artifactId>
   <name>Rondo example: recipes</name>
-  <description>Whole programs to copy: typed configuration, an elected job, a work queue and shards.</description>
+  <description>Whole programs to copy: typed configuration, an elected job, a work queue, shards, space usage and a mirror.</description>
 
   <dependencies>
     <dependency>

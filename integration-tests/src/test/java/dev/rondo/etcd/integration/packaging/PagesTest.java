@@ -41,7 +41,9 @@ class PagesTest {
           entry("docs/integrations/testcontainers.md", 2),
           entry("docs/recipes/configuration.md", 1),
           entry("docs/recipes/elected-job.md", 2),
+          entry("docs/recipes/mirror.md", 1),
           entry("docs/recipes/shards.md", 1),
+          entry("docs/recipes/space-usage.md", 1),
           entry("docs/recipes/work-queue.md", 1));
 
   @Test

@@ -32,6 +32,16 @@ class RecipePagesTest {
     assertThat(codeOn("shards.md")).containsExactly(source("main", Shards.class));
   }
 
+  @Test
+  void thePageOfTheSpaceUsageShowsItsProgram() throws IOException {
+    assertThat(codeOn("space-usage.md")).containsExactly(source("main", SpaceUsage.class));
+  }
+
+  @Test
+  void thePageOfTheMirrorShowsItsProgram() throws IOException {
+    assertThat(codeOn("mirror.md")).containsExactly(source("main", Mirror.class));
+  }
+
   private static List<String> codeOn(String page) {
     return new ManualPage(Path.of("../../docs/recipes", page)).blocks("java");
   }
