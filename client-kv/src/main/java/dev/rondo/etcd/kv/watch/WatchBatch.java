@@ -43,7 +43,10 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
     this(events, ResponseHeader.NONE);
   }
 
-  /** Returns the revision of the last event. */
+  /**
+   * Returns the revision of the last event. All {@link WatchEvent.Resynced} pages of one read have
+   * the same revision, so do not save it as a checkpoint before the last page.
+   */
   public Revision revision() {
     return events.get(events.size() - 1).revision();
   }
@@ -51,7 +54,9 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
   /**
    * Calls {@code action} for each event, in order. If the action throws an exception, this method
    * logs a warning with the event's revision and continues with the next event. In contrast, an
-   * exception in your own loop over {@link #events} skips the rest of the batch.
+   * exception in your own loop over {@link #events} skips the rest of the batch. If a failure must
+   * stop the work, use such a loop with a {@link WatchIterator}, because a watch with a listener
+   * continues with the next batch.
    */
   public void forEachEvent(Consumer<? super WatchEvent> action) {
     Objects.requireNonNull(action, "action");

@@ -130,8 +130,12 @@ public interface WatchEvent {
    * for example because of a compaction.
    *
    * <p>The pages arrive in key order, and later changes follow the last page. A key that is on none
-   * of the pages does not exist at {@code revision}. So if you keep a copy of the range, clear the
-   * copy when {@code isFirst} is true, and then add the keys of each page.
+   * of the pages does not exist at {@code revision}. If you keep a copy of the range that others
+   * read, do not clear it at the first page. Either build a new copy and switch to it after the
+   * last page, or compare each page with the same interval of keys in the copy.
+   *
+   * <p>Do not save {@code revision} as a checkpoint before you have processed the last page. A
+   * watch that resumed from it would not deliver the remaining pages.
    *
    * <p>If etcd compacts {@code revision} before the last page has been read, the watch starts over
    * with a new first page at a later revision. After three such restarts, the next compaction ends
