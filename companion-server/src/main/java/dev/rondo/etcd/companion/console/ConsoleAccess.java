@@ -20,7 +20,7 @@ final class ConsoleAccess {
 
   private static final String WHERE =
       "use the token that you set with --console-token or console(port, token), or otherwise the"
-          + " token in the \"console\" line that the companion printed at startup";
+          + " token at the end of the address that was printed at startup";
 
   private final byte[] token;
 
@@ -58,6 +58,11 @@ final class ConsoleAccess {
     if (!MessageDigest.isEqual(given.group(1).getBytes(UTF_8), token)) {
       throw new ConsoleRefusal(HttpResponseStatus.UNAUTHORIZED, "the token is wrong; " + WHERE);
     }
+  }
+
+  /** Returns whether the request comes from the console's page in a browser. */
+  static boolean isFromPage(IncomingRequest request) {
+    return request.header(FETCH_SITE).orElse("").equals("same-origin");
   }
 
   private static String host(IncomingRequest request) {

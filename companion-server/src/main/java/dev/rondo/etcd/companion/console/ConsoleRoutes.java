@@ -68,16 +68,16 @@ final class ConsoleRoutes implements RequestHandler {
         writer.send(HttpReply.json(HttpResponseStatus.OK, new JsonObject()));
       }
     } else {
-      read(request.path(), writer);
+      read(request, writer);
     }
   }
 
-  private void read(String path, ResponseWriter writer) throws ConsoleRefusal {
-    switch (path) {
+  private void read(IncomingRequest request, ResponseWriter writer) throws ConsoleRefusal {
+    switch (request.path()) {
       case "/members" ->
           writer.send(
               HttpReply.json(HttpResponseStatus.OK, MemberSnapshot.toJson(cluster.members())));
-      case "/events" -> streams.open(writer);
+      case "/events" -> streams.open(writer, ConsoleAccess.isFromPage(request));
       default -> writer.send(ConsolePage.live());
     }
   }

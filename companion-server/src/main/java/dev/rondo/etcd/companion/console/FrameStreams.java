@@ -19,6 +19,10 @@ final class FrameStreams {
   private static final Map<String, String> HEADERS =
       Map.of("content-type", "text/event-stream", "cache-control", "no-store");
   private static final int MAX_VIEWERS = 16;
+
+  /** A browser opens six connections to a server, and the page's buttons need one of them. */
+  private static final int MAX_PAGES = 5;
+
   private static final long INTERVAL_MILLIS = 200;
 
   /** Under load the page is drawn less often: the browser shares the processor with the members. */
@@ -29,23 +33,34 @@ final class FrameStreams {
   private final ControlledCluster cluster;
   private final ScheduledExecutorService loop;
   private final Set<Frames> viewers = new HashSet<>();
+  private final Set<Frames> pages = new HashSet<>(); // the viewers that are browser tabs
 
   FrameStreams(ControlledCluster cluster, ScheduledExecutorService loop) {
     this.cluster = cluster;
     this.loop = loop;
   }
 
-  void open(ResponseWriter writer) throws ConsoleRefusal {
+  void open(ResponseWriter writer, boolean isPage) throws ConsoleRefusal {
     if (viewers.size() == MAX_VIEWERS) {
-      throw new ConsoleRefusal(
-          HttpResponseStatus.SERVICE_UNAVAILABLE,
-          "the limit of " + MAX_VIEWERS + " event streams is reached; close another console tab");
+      throw limitReached(MAX_VIEWERS + " event streams");
+    }
+    if (isPage && pages.size() == MAX_PAGES) {
+      throw limitReached(MAX_PAGES + " browser tabs");
     }
     var frames = new Frames(cluster);
     viewers.add(frames);
+    if (isPage) {
+      pages.add(frames);
+    }
     writer.onClose(() -> close(frames));
     writer.begin(HttpResponseStatus.OK, HEADERS);
     send(frames, writer);
+  }
+
+  private static ConsoleRefusal limitReached(String limit) {
+    return new ConsoleRefusal(
+        HttpResponseStatus.SERVICE_UNAVAILABLE,
+        "the limit of " + limit + " is reached; close another console tab");
   }
 
   private void send(Frames frames, ResponseWriter writer) {
@@ -64,6 +79,7 @@ final class FrameStreams {
 
   private void close(Frames frames) {
     viewers.remove(frames);
+    pages.remove(frames);
     frames.close();
   }
 }

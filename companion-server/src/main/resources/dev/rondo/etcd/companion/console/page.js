@@ -5,6 +5,10 @@
 
 const EVENT_WORDS = {elected: 'became the leader', deposed: 'no longer leads'};
 const TOKEN_HINT = 'Put it after #token= in the address of this page.';
+const NO_ANSWER = 'The companion does not answer. This page keeps trying. If you have started the companion again,'
+  + ' open the address that it printed, because the port and the token may have changed.';
+const TOO_MANY_PAGES = 'The companion has too many viewers. Close another tab of this console, and reload.';
+const SILENCE_MILLIS = 5000; // a running companion sends a frame at least once a second
 const CLOCK = new Intl.DateTimeFormat('en-GB', {
   hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3,
 });
@@ -14,12 +18,17 @@ const number = value => Math.round(value).toLocaleString('en');
 const count = (value, one, many) => `${number(value)} ${Math.round(value) === 1 ? one : many}`;
 const describe = ({method, status, reason}) => `${method} ${status}${reason ? `: ${reason}` : ''}`;
 const clientName = name => name || '(none)';
+const token = () => new URLSearchParams(location.hash.slice(1)).get('token');
+const actionsOf = name => known.latest.members.filter(member => member.name === name).map(m => m.actions).join();
 
 const charts = new WeakMap(); // the latest drawing of each canvas
 let known = new ClusterHistory();
 let shownEvents;
 let shownFailures;
 let pendingRender;
+let isDisconnected = false;
+let silence; // the timer that notices a frozen companion, whose connection stays open
+let isNoticeTrue;
 
 function element(tag, ...children) {
   const created = document.createElement(tag);
@@ -38,23 +47,36 @@ function setText(node, text) {
   }
 }
 
-function notify(text) {
-  setText(byId('notice'), text);
+/** Shows a text until the user closes it, or until isTrue returns false at a later drawing. */
+function notify(text, isTrue = () => true) {
+  isNoticeTrue = isTrue;
+  setText(byId('notice').firstElementChild, text);
+  byId('notice').classList.toggle('shown', text !== '');
 }
 
 async function press(member, button) {
-  const token = new URLSearchParams(location.hash.slice(1)).get('token');
-  if (!token) {
-    notify(`Buttons need the token that you chose, or that the companion printed in the line "console". ${TOKEN_HINT}`);
+  const used = token();
+  if (isDisconnected) {
+    return; // a frozen companion would apply the fault whenever it continues
+  }
+  if (!used) {
+    notify(`The buttons need the console's token. ${TOKEN_HINT}`, () => !token());
     return;
   }
   try {
     const path = `/members/${encodeURIComponent(member)}/${button.value}${button.dataset.query || ''}`;
-    const response = await fetch(path, {method: 'POST', headers: {Authorization: `Bearer ${encodeURI(token)}`}});
+    const response = await fetch(path, {method: 'POST', headers: {Authorization: `Bearer ${encodeURI(used)}`}});
     const {error} = await response.json();
-    notify(error ? `Refused: ${error}. ${response.status === 401 ? TOKEN_HINT : ''}` : '');
+    const actions = actionsOf(member);
+    if (response.status === 401) {
+      notify(`Refused: ${error}. ${TOKEN_HINT}`, () => token() === used);
+    } else {
+      notify(error ? `Refused: ${error}.` : '', () => actionsOf(member) === actions);
+    }
   } catch (failure) {
-    notify(`The companion does not answer: ${failure.message}`);
+    if (!isDisconnected) {
+      notify(`No answer to ${button.textContent}: ${failure.message}`);
+    }
   }
 }
 
@@ -74,11 +96,11 @@ function explainCross({target, clientX, clientY, pageX, pageY}, index) {
   }
 }
 
-function addLane({name, endpoint}, index) {
+function addLane(index) {
   const lane = byId('lane').content.firstElementChild.cloneNode(true);
-  Object.assign(lane.querySelector('h2'), {textContent: name, title: endpoint});
-  lane.querySelector('.buttons').ariaLabel = `Faults of ${name}`;
-  lane.querySelectorAll('button').forEach(button => button.addEventListener('click', () => press(name, button)));
+  for (const button of lane.querySelectorAll('button')) {
+    button.addEventListener('click', () => press(lane.querySelector('h2').textContent, button));
+  }
   const canvas = lane.querySelector('canvas');
   canvas.addEventListener('pointermove', event => explainCross(event, index));
   canvas.addEventListener('pointerdown', event => explainCross(event, index));
@@ -94,23 +116,28 @@ function renderHeading(lane, member) {
     member.delayMillis > 0 && `delayed ${member.delayMillis} ms`,
     member.slowMillis > 0 && `slow by ${member.slowMillis} ms`,
   ].filter(Boolean);
+  const isLive = !isDisconnected;
+  setText(lane.querySelector('h2'), member.name);
+  lane.querySelector('h2').title = member.endpoint;
+  lane.querySelector('.buttons').ariaLabel = `Faults of ${member.name}`;
   lane.classList.toggle('running', member.running);
   const state = lane.querySelector('.state');
-  setText(state, (member.leader ? ['leader', ...faults] : faults).join(', ') || 'follower');
-  state.classList.toggle('leader', member.leader);
-  state.classList.toggle('faulty', faults.length > 0);
+  setText(state, isLive ? (member.leader ? ['leader', ...faults] : faults).join(', ') || 'follower' : 'unknown');
+  state.title = state.textContent; // a narrow screen cuts off a long state
+  state.classList.toggle('leader', isLive && member.leader);
+  state.classList.toggle('faulty', isLive && faults.length > 0);
   setText(lane.querySelector('.counts'), [
     count(member.connections, 'connection', 'connections'),
     count(member.watches, 'watch', 'watches'),
     count(member.leases, 'lease', 'leases'),
   ].join(' · '));
-  for (const button of lane.querySelectorAll('button')) {
-    button.ariaDisabled = !member.actions.includes(button.value); // "disabled" would lose the focus
+  for (const button of lane.querySelectorAll('button')) { // "disabled" would lose the focus
+    button.ariaDisabled = !(isLive && token() && member.actions.includes(button.value));
   }
 }
 
 function renderLane(member, index) {
-  const lane = byId('lanes').children[index] || addLane(member, index);
+  const lane = byId('lanes').children[index] || addLane(index);
   renderHeading(lane, member);
   const canvas = lane.querySelector('canvas');
   const [ok, failed, waiting] = ['ok', 'failed', 'waiting'].map(kind => known.marks(index, kind));
@@ -131,6 +158,7 @@ function renderClients(clients) {
 
 function renderFailures() {
   const failures = known.latestFailures();
+  setText(byId('window'), isDisconnected ? '' : `in the last ${number(known.latest.window / 1000)} s`);
   if (shownFailures !== JSON.stringify(failures)) {
     shownFailures = JSON.stringify(failures);
     byId('failures').replaceChildren(...failures.map(failure => entry(failure.end, failure.member, describe(failure))));
@@ -147,14 +175,18 @@ function renderTimeline() {
   }
 }
 
-function renderHeader(clients) {
+function renderHeader(alarm, summary) {
+  document.body.classList.toggle('alarmed', alarm !== '');
+  document.title = alarm ? `${alarm} · Rondo companion` : 'Rondo companion';
+  setText(byId('alarm'), alarm);
+  setText(byId('summary'), summary);
+}
+
+function renderLiveHeader(clients) {
   const {members, title, time} = known.latest;
   const leader = members.find(member => member.leader);
   const rate = count(clients.reduce((sum, client) => sum + client.rate, 0), 'call', 'calls');
-  document.body.classList.toggle('leaderless', !leader);
-  document.title = leader ? 'Rondo companion' : 'No leader · Rondo companion';
-  setText(byId('alarm'), leader ? '' : 'No leader');
-  setText(byId('summary'), title
+  renderHeader(leader ? '' : 'No leader', title
     ? `${title} failed at ${CLOCK.format(time)}`
     : `${leader ? `${leader.name} leads` : 'Writes wait or fail'} · ${rate} a second`);
 }
@@ -163,12 +195,20 @@ function render() {
   if (!known.latest) {
     return;
   }
+  const {members} = known.latest;
   const clients = known.clients();
-  renderHeader(clients);
+  if (!isDisconnected) {
+    document.body.classList.remove('disconnected');
+    renderLiveHeader(clients);
+  }
   renderClients(clients);
   renderFailures();
   renderTimeline();
-  known.latest.members.forEach(renderLane);
+  members.forEach(renderLane); // lanes are reused, so that a button keeps the focus at a reconnect
+  [...byId('lanes').children].slice(members.length).forEach(lane => lane.remove());
+  if (isNoticeTrue && !isNoticeTrue()) {
+    notify('');
+  }
 }
 
 /** A hidden page is not drawn, and has at most one drawing pending. */
@@ -177,20 +217,45 @@ function renderSoon() {
   pendingRender = requestAnimationFrame(render);
 }
 
+function disconnect(reason) {
+  clearTimeout(silence);
+  if (!isDisconnected || reason !== NO_ANSWER) { // a failed retry does not reopen a closed notice
+    isDisconnected = true;
+    document.body.classList.add('disconnected');
+    renderHeader('Disconnected', known.latest ? `Last update at ${CLOCK.format(known.latest.time)}` : '');
+    notify(reason, () => isDisconnected);
+    render();
+  }
+}
+
+function expectFrame() {
+  clearTimeout(silence);
+  silence = setTimeout(disconnect, SILENCE_MILLIS, NO_ANSWER);
+}
+
 function follow() {
   const source = new EventSource('/events');
-  source.onopen = () => { // each stream starts anew, perhaps with another cluster
-    known = new ClusterHistory();
-    byId('lanes').replaceChildren();
-    notify('');
+  let isNewStream;
+  source.onopen = () => {
+    isNewStream = true;
   };
   source.onmessage = message => {
+    if (isNewStream) { // each stream starts anew, perhaps with another cluster
+      known = new ClusterHistory();
+      isNewStream = false;
+    }
     known.add(JSON.parse(message.data));
+    isDisconnected = false;
+    expectFrame();
     renderSoon();
   };
-  source.onerror = () => notify(source.readyState === EventSource.CLOSED
-    ? 'The companion refused this page. Close its other pages, and reload.'
-    : 'The companion does not answer. Trying again…');
+  source.onerror = () => disconnect(source.readyState === EventSource.CLOSED ? TOO_MANY_PAGES : NO_ANSWER);
+  expectFrame();
+}
+
+function showAccess() {
+  byId('view-only').hidden = Boolean(token());
+  renderSoon();
 }
 
 const savedFrame = JSON.parse(byId('saved').textContent);
@@ -199,7 +264,10 @@ if (savedFrame) {
   known.add(savedFrame);
   render();
 } else {
+  showAccess();
+  addEventListener('hashchange', showAccess);
   follow();
 }
+byId('close').addEventListener('click', () => notify(''));
 new ResizeObserver(renderSoon).observe(document.body);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', renderSoon);

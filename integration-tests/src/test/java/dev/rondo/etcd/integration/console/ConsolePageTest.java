@@ -9,10 +9,12 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.CompanionMember;
+import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.browser.Chromium;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -24,6 +26,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Uses the console's page in a real browser. The guide's pictures are those of a long run. */
@@ -55,6 +60,14 @@ class ConsolePageTest {
         .map(node => [parseFloat(getComputedStyle(node).fontSize), node.textContent])
         .sort(([a], [b]) => b - a)[0][1]
       """;
+
+  private static final String AVAILABLE_BUTTONS =
+      "document.querySelectorAll('.lane button:not([aria-disabled=true])').length";
+
+  private static final String BUTTON_PLACES =
+      """
+      [...document.querySelectorAll('.lane button')].map(button => button.getBoundingClientRect())
+        .map(({x, y, width, height}) => [x, y, width, height]).join(' ')""";
 
   /** Moves the pointer to the first red pixel of the first lane. */
   private static final String POINT_AT_RED =
@@ -205,6 +218,208 @@ class ConsolePageTest {
   }
 
   @Test
+  void aStoppedClusterDoesNotLookAlive() throws IOException {
+    try (var cluster = CompanionCluster.builder().members(3).console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      put(cluster.member(0), "a-script/1.0").join();
+      awaitText("a-script/1.0");
+    }
+
+    checkDisconnected();
+    assertThat(browser.evaluate("document.body.innerText")).doesNotContain("a-script/1.0");
+    browser.screenshot(PICTURES.resolve("stopped.png"));
+    browser.screen(360, 700, "dark");
+    browser.await(canvas(0) + ".width < 360");
+    browser.screenshot(PICTURES.resolve("stopped-phone.png"));
+  }
+
+  @Test
+  void aFrozenCompanionDoesNotLookAliveAndGetsNoPressesLater() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start();
+        var proxy = openThroughProxy(cluster)) {
+      proxy.withhold(TcpProxy.Direction.TO_CLIENT);
+
+      checkDisconnected();
+      click(0, "isolate");
+
+      proxy.heal();
+      awaitText("m0 leads");
+      assertThat(browser.evaluate(text("#notice"))).isEmpty();
+      click(0, "slow");
+      awaitText("m0 slowed");
+      assertThat(browser.evaluate(text("#timeline"))).doesNotContain("isolated");
+    }
+  }
+
+  private static void checkDisconnected() {
+    awaitText("Disconnected");
+    assertThat(browser.evaluate(LARGEST_TEXT)).isEqualTo("Disconnected");
+    assertThat(browser.evaluate("document.title")).startsWith("Disconnected");
+    assertThat(browser.evaluate(text("header"))).doesNotContain("leads", "a second");
+    assertThat(browser.evaluate(text("#lanes")))
+        .contains("unknown")
+        .doesNotContain("leader", "follower", "connection");
+    assertThat(browser.evaluate(AVAILABLE_BUTTONS)).isEqualTo("0");
+  }
+
+  @Test
+  void afterARestartOnAnotherPortThePagePointsToTheNewAddress() {
+    try (var second = CompanionCluster.builder().console(0, "new-token").start()) {
+      try (var first = CompanionCluster.builder().console(0, TOKEN).start()) {
+        open(first, TOKEN); // the second has its port already, so the two ports differ
+      }
+
+      awaitText("open the address that it printed, because the port and the token may have");
+      assertThat(browser.evaluate(inView("#notice"))).isEqualTo("true");
+
+      open(second, "new-token");
+      click(0, "slow");
+      awaitText("m0 slowed");
+    }
+  }
+
+  @Test
+  void afterARestartOnTheSamePortThePageShowsTheNewClusterAndKeepsTheFocus() {
+    try (var first = CompanionCluster.builder().members(3).console(0, TOKEN).start();
+        var second = withMarkup(CompanionCluster.builder()).console(0, TOKEN).start();
+        var proxy = openThroughProxy(first)) {
+      browser.evaluate("document.querySelector('[value=slow]').focus()");
+
+      proxy.retarget("127.0.0.1", consolePort(second));
+      proxy.cut();
+
+      awaitText(MARKUP + " leads");
+      assertThat(browser.evaluate("document.querySelectorAll('.lane').length")).isEqualTo("1");
+      assertThat(browser.evaluate(text("#notice"))).isEmpty();
+      browser.pressEnter();
+      awaitText(MARKUP + " slowed");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {320, 360, 768, 1024, 1366})
+  void noButtonMovesWhateverHappensToTheMembers(int width) throws IOException {
+    browser.screen(width, 900, "light");
+    String before;
+    try (var cluster = CompanionCluster.builder().members(3).console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      browser.evaluate("scrollTo(0, document.body.scrollHeight)");
+      before = browser.evaluate(BUTTON_PLACES);
+
+      for (var action : List.of("slow", "delay", "isolate", "pause", "kill", "restart", "heal")) {
+        var button = "document.querySelector('[value=" + action + "]')";
+        var state = browser.evaluate(text(".state"));
+        browser.await(button + ".ariaDisabled === 'false'");
+        click(0, action);
+        browser.await(text(".state") + " !== '" + state + "'");
+        assertThat(browser.evaluate(BUTTON_PLACES)).as(action).isEqualTo(before);
+      }
+    }
+    awaitText("Disconnected");
+    assertThat(browser.evaluate(BUTTON_PLACES)).isEqualTo(before);
+    assertThat(browser.evaluate("document.documentElement.scrollWidth")).isEqualTo("" + width);
+    browser.evaluate("scrollTo(0, 0)");
+    browser.screenshot(PICTURES.resolve("width-" + width + ".png"));
+  }
+
+  @Test
+  void onAPhoneButtonsAreLargeAndASecondTapHitsTheSameButton() {
+    browser.screen(360, 700, "light");
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      click(0, "slow");
+      awaitText("slow by 150 ms");
+      double x = Double.parseDouble(browser.evaluate(box("[value=heal]") + ".left + 20"));
+      double y = Double.parseDouble(browser.evaluate(box("[value=heal]") + ".top + 20"));
+
+      browser.clickAt(x, y);
+      awaitText("m0 healed");
+      browser.clickAt(x, y);
+
+      awaitText("Refused: m0 is neither isolated nor delayed nor slow");
+      var smallest =
+          """
+          Math.min(...[...document.querySelectorAll('button')]
+            .flatMap(button => [button.offsetWidth, button.offsetHeight]))""";
+      assertThat(Integer.parseInt(browser.evaluate(smallest))).isGreaterThanOrEqualTo(44);
+    }
+  }
+
+  @Test
+  void withoutATokenThePageSaysThatItIsViewOnly() throws IOException {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      browser.open(cluster.consoleUrl().orElseThrow());
+      awaitText("became the leader");
+
+      assertThat(browser.evaluate(inView("#view-only"))).isEqualTo("true");
+      assertThat(browser.evaluate(AVAILABLE_BUTTONS)).isEqualTo("0");
+      click(0, "kill");
+      awaitText("The buttons need");
+      browser.screenshot(PICTURES.resolve("view-only.png"));
+
+      browser.evaluate("location.hash = 'token=" + TOKEN + "'");
+      browser.await(AVAILABLE_BUTTONS + " > 0");
+      assertThat(browser.evaluate("document.body.innerText")).doesNotContain("View only", "token");
+    }
+  }
+
+  @Test
+  void aRefusalCanBeClosedAndDisappearsWhenItIsNoLongerTrue() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      click(0, "resume");
+      awaitText("Refused: m0 is not paused");
+
+      browser.evaluate("document.getElementById('close').click()");
+      assertThat(browser.evaluate(text("#notice"))).isEmpty();
+
+      click(0, "resume");
+      awaitText("Refused: m0 is not paused");
+      cluster.member(0).pause();
+      browser.await(text("#notice") + " === ''");
+    }
+  }
+
+  @Test
+  void theButtonsWorkWhenSixTabsAskForEvents() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      var otherTabs = // all tabs of a browser share its connections, as these streams do
+          """
+          Promise.all([1, 2, 3, 4, 5].map(() => new Promise(settle => {
+            const source = new EventSource('/events');
+            source.onopen = source.onerror = event => settle(event.type);
+          }))).then(results => results.sort().join())""";
+
+      assertThat(browser.evaluate(otherTabs)).isEqualTo("error,open,open,open,open");
+
+      click(0, "slow");
+      awaitText("m0 slowed");
+    }
+  }
+
+  @Test
+  void theSixthTabSaysThatAnotherTabMustBeClosed() throws Exception {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      var events = HttpRequest.newBuilder(URI.create(cluster.consoleUrl().get() + "/events"));
+      var ofScript = events.build();
+      var ofTab = events.header("Sec-Fetch-Site", "same-origin").build();
+      List<HttpResponse<InputStream>> streams = new ArrayList<>();
+      for (var request : List.of(ofTab, ofTab, ofTab, ofTab, ofTab, ofScript)) {
+        streams.add(HTTP.send(request, BodyHandlers.ofInputStream()));
+      }
+      assertThat(streams).allMatch(stream -> stream.statusCode() == 200);
+
+      browser.open(cluster.consoleUrl().orElseThrow());
+      awaitText("Close another tab of this console, and reload");
+      assertThat(browser.evaluate(LARGEST_TEXT)).isEqualTo("Disconnected");
+
+      streams.get(0).body().close();
+      await().until(() -> HTTP.send(ofTab, BodyHandlers.ofInputStream()).statusCode() == 200);
+    }
+  }
+
+  @Test
   void onlyTheKillAndRestartButtonsAreRed() {
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       open(cluster, TOKEN);
@@ -237,6 +452,7 @@ class ConsolePageTest {
           .containsPattern("after [\\d.,]+ ms");
       assertThat(browser.evaluate(inView("#tip") + " && document.images.length === 0"))
           .isEqualTo("true");
+      awaitText("Failed calls in the last 30 s");
       browser.screenshot(PICTURES.resolve("cross.png"));
 
       cluster.member(0).pause();
@@ -388,6 +604,17 @@ class ConsolePageTest {
   private static void open(CompanionCluster cluster, String token) {
     browser.open(cluster.consoleUrl().orElseThrow() + "/#token=" + token);
     awaitText("became the leader");
+  }
+
+  private static TcpProxy openThroughProxy(CompanionCluster cluster) {
+    var proxy = TcpProxy.to("127.0.0.1", consolePort(cluster));
+    browser.open("http://" + proxy.authority() + "/#token=" + TOKEN);
+    awaitText("became the leader");
+    return proxy;
+  }
+
+  private static int consolePort(CompanionCluster cluster) {
+    return URI.create(cluster.consoleUrl().orElseThrow()).getPort();
   }
 
   private static void awaitText(String text) {

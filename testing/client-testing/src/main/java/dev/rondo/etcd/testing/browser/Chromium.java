@@ -112,6 +112,15 @@ public final class Chromium implements AutoCloseable {
     pipe.send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "text", "\r"));
   }
 
+  /** Clicks whatever is at a point of the screen. */
+  public void clickAt(double x, double y) {
+    for (var type : List.of("mousePressed", "mouseReleased")) {
+      pipe.send(
+          "Input.dispatchMouseEvent",
+          Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 1));
+    }
+  }
+
   /** Writes the screen as PNG. */
   public void screenshot(Path file) throws IOException {
     var data = pipe.send("Page.captureScreenshot", Map.of()).get("data").getAsString();
