@@ -23,6 +23,7 @@ import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.integration.Guarded;
@@ -231,7 +232,7 @@ class PromotionWithAuthTest {
     volatile boolean isArmed;
 
     private boolean isLastStatus(String method, CallOptions options, Status end) {
-      boolean isProbe = !options.isWaitForReady();
+      boolean isProbe = MemberProbe.of(options) != null;
       return isArmed && method.endsWith("/Status") && end.isOk() && !isProbe;
     }
 

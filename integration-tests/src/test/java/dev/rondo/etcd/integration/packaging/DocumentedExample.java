@@ -16,7 +16,7 @@ record DocumentedExample(String name, String code) {
       Pattern.compile(
           "https://|Tls|httpProxy|MemberSync(?!\\.DEFAULT)|GrpcTuning"
               + "|ClusterClient|cluster\\.|addLearner|AuthClient|\\.auth\\(\\)"
-              + "|\\.user\\(|Companion|\\bSnapshot\\b");
+              + "|\\.user\\(|Companion|\\b(Streamed)?Snapshot\\b");
 
   private static final Pattern METHOD = Pattern.compile("^[A-Z]\\S* \\w+\\(.*\\) \\{$");
   private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(\\\\.|[^\"\\\\])*\"|//.*");
