@@ -108,8 +108,8 @@ class DefragmentClusterTest {
     rig.start(rig.backend().cluster().members(size));
     EtcdMember leader = rig.leader();
     Etcd user = rig.connect();
-    leaveFreeSpace(user.kv(), 16);
     fill(user.kv(), "kept/", 48);
+    leaveFreeSpace(user.kv(), 16); // last, because later writes would reuse the space
     RecordedEvents watched = new RecordedEvents();
     user.kv().watch(KeyRange.prefix("load/"), watched);
     Duration ttl = ofSeconds(10); // as the lock's
