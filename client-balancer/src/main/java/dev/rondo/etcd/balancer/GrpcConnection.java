@@ -54,7 +54,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -95,7 +94,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
   private final DnsOutageLog dnsOutages = new DnsOutageLog();
   private final Discovery discovery;
   private final @Nullable OutageLog outages; // null if only one member is wanted
-  private final Set<GrpcConnection> memberConnections = ConcurrentHashMap.newKeySet();
+  private final MemberConnections memberConnections = new MemberConnections(this::connectOnlyTo);
   private final LatestValue<List<KnownMember>> members = new LatestValue<>();
   private volatile boolean isSchemeChosen; // by the builder, or by replaceEndpoints
 
@@ -170,8 +169,8 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
             executors,
             this::publish,
             observers,
-            (caller, member, operation) ->
-                new MemberRouteSearch(this, caller, member, operation).start());
+            (caller, member, preference, operation) ->
+                new MemberRouteSearch(this, caller, member, preference, operation).start());
     store.onOlderProbe(
         (begun, header) -> {
           var unused = new DivergenceCheck(context, begun, header).start();
@@ -344,23 +343,27 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
     return discovery.advertisedUrls();
   }
 
+  MemberConnections memberConnections() {
+    return memberConnections;
+  }
+
+  boolean isDisconnected() {
+    return !reachability.isConnected();
+  }
+
   /**
-   * Opens a separate connection that accepts only {@code member}, and is closed with this
-   * connection at the latest.
+   * Opens a separate connection that accepts only {@code member}.
    *
    * @throws IllegalArgumentException if credentials would be sent in plaintext, and the application
    *     has not chosen that
    */
-  GrpcConnection connectOnlyTo(RequiredMember member, List<Endpoint> advertised) {
-    EndpointSource source = source(advertised, /* hasChosenScheme= */ false);
-    GrpcConnection opened =
-        ConnectionFactory.open(settings, source, credentials.tls(), event -> {}, List.of(), member);
-    memberConnections.add(opened);
-    opened.shared.put(AutoCloseable.class, (AutoCloseable) () -> memberConnections.remove(opened));
-    if (inFlight.isClosed()) { // close() may have missed the new connection
-      opened.close();
+  private GrpcConnection connectOnlyTo(RequiredMember member, List<Endpoint> advertised) {
+    if (inFlight.isClosed()) { // close() has closed the other member connections already
+      throw InFlightCalls.closed("connect");
     }
-    return opened;
+    EndpointSource source = source(advertised, /* hasChosenScheme= */ false);
+    return ConnectionFactory.open(
+        settings, source, credentials.tls(), event -> {}, List.of(), member);
   }
 
   @Override
@@ -377,7 +380,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
     requireOpen("awaitReady");
   }
 
-  void requireOpen(String operation) {
+  private void requireOpen(String operation) {
     if (inFlight.isClosing()) {
       throw InFlightCalls.closed(operation);
     }
@@ -424,7 +427,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
       return;
     }
     signal();
-    memberConnections.forEach(Connection::close);
+    memberConnections.closeAll();
     dnsOutages.close();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);

@@ -5,9 +5,11 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.api.internal.UrlText;
+import dev.rondo.etcd.balancer.call.InFlightCalls;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.MemberRoute;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -17,6 +19,7 @@ import dev.rondo.etcd.balancer.member.RequiredMember;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
+import dev.rondo.etcd.wire.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,15 +31,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one call of {@link Calls#reach}. It opens a separate connection to the member's advertised
- * URLs, and then takes whichever connection reaches the member first: that one, or the client's
- * own.
+ * Runs one call of {@link Calls#reach}. It connects to the member's advertised URLs, and meanwhile
+ * checks whether the client's own endpoints reach the member.
  *
  * <p>All state is confined to a serial executor on the connection's own threads.
  */
 final class MemberRouteSearch {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration LIST_INTERVAL = Duration.ofMillis(500);
+
+  /** Limits the wait for a login, which never succeeds at a learner or without a quorum. */
+  private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The shortest time after which the search gives up. A new client needs a moment to find the
@@ -50,19 +55,29 @@ final class MemberRouteSearch {
   private final GrpcConnection client;
   private final Calls calls;
   private final MemberId member;
+  private final MemberRoute.Preference preference;
   private final Calls ownRoute;
   private final SharedDeadline deadline;
   private final long startedAt;
   private final Executor tasks;
   private final OperationFuture<MemberRoute> result;
-  private @Nullable GrpcConnection separate;
-  private @Nullable String obstacle; // why there is no separate connection, once that is known
+  private List<Endpoint> advertised = List.of();
+  private MemberConnections.@Nullable Shared separate;
+  private @Nullable CompletableFuture<?> login; // the first call on the separate connection
+  private @Nullable String obstacle; // why the advertised URLs cannot be used, once that is known
   private @Nullable Throwable cause;
+  private @Nullable Runnable endOperation; // null once a route has taken it over
 
-  MemberRouteSearch(GrpcConnection client, Calls calls, MemberId member, String operation) {
+  MemberRouteSearch(
+      GrpcConnection client,
+      Calls calls,
+      MemberId member,
+      MemberRoute.Preference preference,
+      String operation) {
     this.client = client;
-    this.calls = calls.background();
+    this.calls = calls.followUp().background();
     this.member = member;
+    this.preference = preference;
     this.ownRoute = this.calls.at(member);
     this.deadline = new SharedDeadline(this.calls, operation);
     this.startedAt = calls.scheduler().nanoTime();
@@ -70,6 +85,11 @@ final class MemberRouteSearch {
     this.result =
         new OperationFuture<>(
             operation, WriteOutcome.NOT_APPLIED, calls.scheduler(), Runnable::run);
+    try {
+      this.endOperation = calls.begin(operation); // a graceful close waits for the route's calls
+    } catch (EtcdException closed) {
+      result.end(null, closed);
+    }
   }
 
   CompletableFuture<MemberRoute> start() {
@@ -88,11 +108,26 @@ final class MemberRouteSearch {
           } catch (RuntimeException | Error e) {
             result.end(null, e);
           }
-          if (result.isDone() && separate != null) {
-            separate.close();
-            separate = null;
+          if (result.isDone()) {
+            takeResources().run();
           }
         });
+  }
+
+  /** Returns the action that releases what this search holds, and forgets those things. */
+  private Runnable takeResources() {
+    MemberConnections.Shared connection = separate;
+    Runnable end = endOperation;
+    separate = null;
+    endOperation = null;
+    return () -> {
+      if (connection != null) {
+        calls.executor().execute(connection::release);
+      }
+      if (end != null) {
+        end.run();
+      }
+    };
   }
 
   private void runAfter(Duration delay, Runnable task) {
@@ -100,29 +135,56 @@ final class MemberRouteSearch {
   }
 
   private void poll() {
-    client.requireOpen(result.operation());
-    if (calls.memberWithId(member.value()).isPresent()) {
-      result.complete(new MemberRoute(ownRoute, () -> {}));
-    } else if (separate != null && separate.calls().memberWithId(member.value()).isPresent()) {
-      handOver(separate);
+    if (calls.scheduler().isClosed()) {
+      throw InFlightCalls.closed(result.operation());
+    }
+    if (calls.memberWithId(member.value()).filter(this::isGoodEnough).isPresent()) {
+      handOver(ownRoute);
     } else if (deadline.nanosLeft() <= 0 || isHopeless()) {
       throw unreachable();
     } else {
+      logInOnceConnected();
       runAfter(POLL_INTERVAL, this::poll);
     }
   }
 
-  private void handOver(GrpcConnection opened) {
-    Calls pinned = opened.calls().with(calls.settings()).background().at(member);
-    Runnable end = calls.begin(result.operation()); // a graceful close waits for the route's calls
-    MemberRoute route =
-        new MemberRoute(
-            pinned,
-            () -> {
-              end.run();
-              calls.executor().execute(opened::close);
-            });
-    separate = null;
+  private boolean isGoodEnough(MemberKey own) {
+    return preference == MemberRoute.Preference.FIRST
+        || advertised.contains(own.endpoint())
+        || whyNotAdvertised().isPresent()
+        || deadline.nanosLeft() <= 0;
+  }
+
+  /** Sends a first call, because the separate connection is of no use until it has logged in. */
+  private void logInOnceConnected() {
+    if (separate == null || login != null) {
+      return;
+    }
+    Calls other = separate.connection.calls().with(calls.settings()).background();
+    if (other.memberWithId(member.value()).isPresent()) {
+      Calls pinned = other.at(member);
+      login =
+          result
+              .step(
+                  pinned
+                      .within(LOGIN_TIMEOUT)
+                      .call(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance(), s -> s))
+              .whenComplete((status, failure) -> run(() -> loginEnded(pinned, failure)));
+    }
+  }
+
+  private void loginEnded(Calls pinned, @Nullable Throwable failure) {
+    if (failure instanceof EtcdException known
+        && known.code().category() == Code.Category.RETRY_LATER) {
+      cause = failure;
+      obstacle = "a call to its advertised URL has failed (" + known.reason() + ")";
+    } else {
+      handOver(pinned); // the caller's own call reports any other failure
+    }
+  }
+
+  private void handOver(Calls pinned) {
+    MemberRoute route = new MemberRoute(pinned, takeResources());
     if (!result.complete(route)) {
       route.close();
     }
@@ -142,11 +204,11 @@ final class MemberRouteSearch {
 
   /** Returns why the advertised URLs do not work, or empty while that is not known yet. */
   private Optional<String> whyNotAdvertised() {
-    if (separate == null) {
+    if (separate == null || login != null) {
       return Optional.ofNullable(obstacle);
     }
-    List<EndpointStatus> urls = separate.endpoints();
-    return urls.stream().allMatch(url -> url.lastFailure().isPresent())
+    List<EndpointStatus> urls = separate.connection.endpoints();
+    return !urls.isEmpty() && urls.stream().allMatch(url -> url.lastFailure().isPresent())
         ? Optional.of(
             urls.stream()
                 .map(url -> url.endpoint() + ": " + url.lastFailure().orElseThrow())
@@ -174,17 +236,20 @@ final class MemberRouteSearch {
     }
     Optional<Member> listed =
         list.getMembersList().stream().filter(each -> each.getID() == member.value()).findAny();
-    if (listed.isEmpty() || listed.get().getClientURLsCount() == 0) {
+    if (list.getMembersList().stream().allMatch(each -> each.getID() == 0)) {
+      obstacle = "a proxy hides the member list";
+    } else if (listed.isEmpty() || listed.get().getClientURLsCount() == 0) {
       obstacle = listed.isEmpty() ? "it is not in the member list" : "it has never started";
       runAfter(LIST_INTERVAL, this::listMembers);
-    } else if (calls.memberWithId(member.value()).isEmpty()) {
+    } else {
+      obstacle = null;
       connect(listed.get().getClientURLsList(), list.getHeader().getClusterId());
     }
   }
 
   private void listFailed(@Nullable Throwable failure) {
-    if (failure instanceof EtcdException known && calls.outageReason().isPresent()) {
-      result.end(null, known); // the client has a problem with all members
+    if (failure instanceof EtcdException known && client.isDisconnected()) {
+      result.end(null, known); // it has the reason for each endpoint
     } else if (obstacle == null) {
       cause = failure;
       obstacle = calls.withReason("the member list cannot be read", failure);
@@ -193,34 +258,35 @@ final class MemberRouteSearch {
 
   private void connect(List<String> urls, long clusterId) {
     List<String> problems = new ArrayList<>();
-    List<Endpoint> usable = client.advertisedUrls().endpoints(urls, problems::add);
-    if (usable.isEmpty()) {
+    advertised = client.advertisedUrls().endpoints(urls, problems::add);
+    if (advertised.isEmpty()) {
       obstacle =
           problems.isEmpty()
-              ? ("it advertises %s, but the client uses only %s URLs, and local URLs only if its own"
-                      + " endpoints are local")
+              ? "it advertises %s, but the client uses only %s URLs that its mapping does not skip"
                   .formatted(
                       urls.stream().map(UrlText::quoted).toList(), client.advertisedUrls().scheme())
               : problems.get(0);
-      return;
-    }
-    try {
-      separate = client.connectOnlyTo(new RequiredMember(clusterId, member.value()), usable);
-    } catch (IllegalArgumentException e) { // the credentials would be sent in plaintext
-      obstacle = e.getMessage();
+    } else if (calls.memberWithId(member.value()).filter(this::isGoodEnough).isEmpty()) {
+      try {
+        RequiredMember required = new RequiredMember(clusterId, member.value());
+        separate = client.memberConnections().acquire(required, advertised);
+      } catch (IllegalArgumentException e) { // the credentials would be sent in plaintext
+        obstacle = e.getMessage();
+      }
     }
   }
 
   private EtcdException unreachable() {
     String why = whyNotAdvertised().orElse("the timeout has expired");
+    String detail =
+        client.isDisconnected()
+            ? calls.withReason("", null)
+            : ": no endpoint is connected to it, and " + why + ADVICE;
     return EtcdException.of(
         Code.UNAVAILABLE,
         WriteOutcome.NOT_APPLIED,
         result.operation(),
-        "could not reach member "
-            + member
-            + ": "
-            + calls.outageReason().orElse("no endpoint is connected to it, and " + why + ADVICE),
+        "could not reach member " + member + detail,
         cause);
   }
 }

@@ -51,7 +51,8 @@ public record CallContext(
     MemberRoutes routes) {
   /** Implements {@link Calls#reach}. */
   public interface MemberRoutes {
-    CompletableFuture<MemberRoute> reach(Calls calls, MemberId member, String operation);
+    CompletableFuture<MemberRoute> reach(
+        Calls calls, MemberId member, MemberRoute.Preference preference, String operation);
   }
 
   /**

@@ -216,8 +216,9 @@ public record GrpcCalls(
   }
 
   @Override
-  public CompletableFuture<MemberRoute> reach(MemberId member, String operation) {
-    return context.routes().reach(this, member, operation);
+  public CompletableFuture<MemberRoute> reach(
+      MemberId member, MemberRoute.Preference preference, String operation) {
+    return context.routes().reach(this, member, preference, operation);
   }
 
   private Calls at(Pin pin) {

@@ -104,10 +104,13 @@ public final class Discovery {
         new AdvertisedUrls(
             source.members() == null ? Optional::of : source.members().mapping(),
             source.scheme(),
-            this::areSeedsLocal);
+            () -> true);
     if (source.members() != null) {
       Duration interval = source.members().interval();
-      MemberLookup members = new MemberLookup(advertisedUrls, channel.cluster());
+      MemberLookup members =
+          new MemberLookup(
+              new AdvertisedUrls(source.members().mapping(), source.scheme(), this::areSeedsLocal),
+              channel.cluster());
       Duration afterFailure = Durations.min(INTERVAL_WHILE_DISCONNECTED, interval);
       refreshes.add(refresh(afterFailure, () -> fetchMemberList(members, interval, afterFailure)));
     }
@@ -119,11 +122,13 @@ public final class Discovery {
   }
 
   private boolean areSeedsLocal() {
-    List<List<Endpoint>> configured = isStopped ? List.of(channel.endpoints()) : seeds;
-    return configured.stream().flatMap(List::stream).anyMatch(LocalHost::isLocal);
+    return seeds.stream().flatMap(List::stream).anyMatch(LocalHost::isLocal);
   }
 
-  /** Returns the rules for the URLs in the member list, even if the client does not follow it. */
+  /**
+   * Returns the rules for a connection to one member's advertised URLs. They allow local URLs,
+   * because such a connection checks the member's identity.
+   */
   public AdvertisedUrls advertisedUrls() {
     return advertisedUrls;
   }

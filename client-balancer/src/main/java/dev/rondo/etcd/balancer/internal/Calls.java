@@ -119,11 +119,12 @@ public interface Calls {
   Calls at(MemberId member);
 
   /**
-   * Finds a way to the member with this ID: through one of the connection's endpoints, or else at a
-   * URL that the member advertises. The future completes on a background thread, within the call
+   * Finds a way to the member with this ID: through one of the connection's endpoints, or at a URL
+   * that the member advertises. The future completes on a background thread, within the call
    * timeout. The caller must close the route.
    */
-  default CompletableFuture<MemberRoute> reach(MemberId member, String operation) {
+  default CompletableFuture<MemberRoute> reach(
+      MemberId member, MemberRoute.Preference preference, String operation) {
     return CompletableFuture.completedFuture(new MemberRoute(background().at(member), () -> {}));
   }
 

@@ -140,7 +140,7 @@ public final class MemberPromotion<T> {
 
   private CompletableFuture<T> sendToAdvertisedUrl(StatusResponse status) {
     CompletableFuture<MemberRoute> route =
-        step(calls).reach(MemberId.of(status.getLeader()), OPERATION);
+        step(calls).reach(MemberId.of(status.getLeader()), MemberRoute.Preference.FIRST, OPERATION);
     CompletableFuture<T> promotion =
         Operations.chain(
             OPERATION,

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRejection;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.runtime.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.runtime.Timer;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;
@@ -105,13 +106,11 @@ public final class SnapshotDownload<T> extends OperationFuture<T>
     Duration timeout = calls.settings().timeout();
     calls
         .scheduler()
-        .after(
-            timeout,
+        .unlessDone(
+            this,
+            Timer.nanos(timeout),
             () -> {
               long now = awaited;
-              if (isDone()) {
-                return;
-              }
               if (now == NOTHING || now != seen) {
                 checkProgressLater(now);
               } else {

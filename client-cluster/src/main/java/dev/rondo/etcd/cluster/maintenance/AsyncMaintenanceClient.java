@@ -223,8 +223,7 @@ public class AsyncMaintenanceClient {
       throw new IllegalArgumentException("target must be a valid member ID, but was 0");
     }
     return calls.observe(
-        Rpcs.Maintenance.MOVE_LEADER.operation(),
-        steps -> new LeaderTransfer(steps, target).start());
+        Rpcs.Maintenance.MOVE_LEADER.operation(), steps -> LeaderTransfer.start(steps, target));
   }
 
   /**

@@ -102,7 +102,7 @@ final class ClusterDefragmentation extends OperationFuture<List<DefragmentedMemb
     }
     Voter successor = all.stream().filter(voter -> !voter.isLeader()).findFirst().orElseThrow();
     // Not pinned to the leader, which may have changed since the check.
-    voters.await(new LeaderTransfer(calls, successor.id()).start());
+    voters.await(LeaderTransfer.start(calls, successor.id()));
     report(new DefragmentEvent.LeaderMoved(successor.id(), successor.name()));
   }
 

@@ -33,7 +33,8 @@ final class MemberCalls {
   /** Reaches the member, runs {@code steps} there, and then closes the route to the member. */
   static <T> CompletableFuture<T> run(
       Calls calls, MemberId member, String operation, Function<Calls, CompletableFuture<T>> steps) {
-    CompletableFuture<MemberRoute> route = calls.reach(member, operation);
+    CompletableFuture<MemberRoute> route =
+        calls.reach(member, MemberRoute.Preference.FIRST, operation);
     CompletableFuture<T> work =
         Operations.thenCall(operation, route, found -> steps.apply(found.calls()));
     OperationFuture<T> result =

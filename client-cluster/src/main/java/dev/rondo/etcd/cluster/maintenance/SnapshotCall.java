@@ -12,7 +12,6 @@ import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.cluster.internal.QuorumRead;
 import dev.rondo.etcd.cluster.internal.SnapshotDownload;
 import dev.rondo.etcd.cluster.internal.SnapshotSink;
-import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
 import java.time.Duration;
@@ -49,10 +48,23 @@ final class SnapshotCall<T> {
    *
    * @param source describes the endpoint or member, for error messages
    * @param required the revision that the backup must contain; null if no quorum has confirmed one
-   * @param isCheckedMember whether the backup comes from the member that has reached that revision.
-   *     That is not certain behind an L7 load balancer.
    */
-  record Origin(String source, @Nullable Revision required, boolean isCheckedMember) {}
+  record Origin(String source, @Nullable Revision required) {
+    EtcdException failure(Code code, String detail) {
+      var call = new EtcdException.Call(OPERATION, source, 1);
+      return EtcdException.of(code, WriteOutcome.NOT_APPLIED, call, detail, null);
+    }
+
+    /** Returns the failure for a backup that lacks the required revision. */
+    EtcdException tooOld() {
+      return failure(
+          Code.UNAVAILABLE,
+          "the backup lacks revision "
+              + required
+              + ", which the cluster had reached. A proxy may have chosen a lagging member; take"
+              + " the snapshot again, or connect to a healthy member directly");
+    }
+  }
 
   /**
    * Creates the call.
@@ -89,7 +101,7 @@ final class SnapshotCall<T> {
         QuorumRead.beforeSnapshot(anyMember),
         (quorum, failure) -> {
           if (quorum == null) {
-            downloadUnconfirmed();
+            download(null, /* mayRepeat= */ false);
           } else if (isLearner) {
             awaitLearner(quorum.getRevision(), new SharedDeadline(member, OPERATION));
           } else {
@@ -106,9 +118,9 @@ final class SnapshotCall<T> {
           if (own == null) {
             result.end(null, notUpToDate(failure));
           } else if (own.getRevision() < revision) {
-            downloadUnconfirmed(); // the member has diverged, so this is a rescue
+            download(null, /* mayRepeat= */ false); // the member has diverged, so this is a rescue
           } else {
-            downloadConfirmed(own, revision);
+            download(Wire.revision(revision), /* mayRepeat= */ true);
           }
         });
   }
@@ -119,7 +131,7 @@ final class SnapshotCall<T> {
         status(deadline.calls()),
         (status, failure) -> {
           if (status != null && status.getHeader().getRevision() >= revision) {
-            downloadConfirmed(status.getHeader(), revision);
+            download(Wire.revision(revision), /* mayRepeat= */ true);
           } else if (status == null || deadline.nanosLeft() <= POLL_INTERVAL.toNanos()) {
             result.end(null, notUpToDate(failure));
           } else {
@@ -130,33 +142,19 @@ final class SnapshotCall<T> {
         });
   }
 
-  private void downloadUnconfirmed() {
-    download(member, new Origin(source, null, false), /* mayRepeat= */ false);
-  }
-
-  /** Downloads from the member that has sent {@code checked}, if the client can choose it. */
-  private void downloadConfirmed(ResponseHeader checked, long revision) {
-    boolean canChoose =
-        member.memberWithId(checked.getMemberId()).isPresent() && checked.getMemberId() != 0;
-    download(
-        canChoose ? QuorumRead.atResponder(member, checked) : member,
-        new Origin(source, Wire.revision(revision), canChoose),
-        /* mayRepeat= */ true);
-  }
-
   /**
    * Downloads the backup. A proxy may pass the request to another member than the one that has been
-   * checked, so a file is checked for the revision again. That other member may lag for only a
-   * moment, so a backup that is too old is downloaded once more.
+   * checked, so the sink checks the revision again. That other member may lag for only a moment, so
+   * a file that is too old is downloaded once more.
    */
-  private void download(Calls from, Origin origin, boolean mayRepeat) {
-    SnapshotSink<T> sink = sinks.apply(origin);
-    var download = new SnapshotDownload<>(from, source, sink);
+  private void download(@Nullable Revision required, boolean mayRepeat) {
+    SnapshotSink<T> sink = sinks.apply(new Origin(source, required));
+    var download = new SnapshotDownload<>(member, source, sink);
     step(
         download,
         (snapshot, failure) -> {
           if (mayRepeat && sink instanceof SnapshotFile file && file.wasTooOld()) {
-            download(from, origin, /* mayRepeat= */ false);
+            download(required, /* mayRepeat= */ false);
           } else {
             result.end(snapshot, failure);
           }

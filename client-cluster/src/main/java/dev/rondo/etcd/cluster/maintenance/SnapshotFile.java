@@ -2,10 +2,7 @@ package dev.rondo.etcd.cluster.maintenance;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.cluster.internal.SnapshotSink;
 import dev.rondo.etcd.wire.SnapshotResponse;
@@ -23,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotFile implements SnapshotSink<Snapshot> {
   private final Path target;
   private final SnapshotProgress progress;
-  private final String source;
+  private final SnapshotCall.Origin origin;
   private final @Nullable Revision required;
   private final PartFile part;
   private volatile boolean wasTooOld;
@@ -33,7 +30,7 @@ final class SnapshotFile implements SnapshotSink<Snapshot> {
   SnapshotFile(Path target, SnapshotProgress progress, SnapshotCall.Origin origin) {
     this.target = target;
     this.progress = progress;
-    this.source = origin.source();
+    this.origin = origin;
     this.required = origin.required();
     this.part = new PartFile(target);
   }
@@ -79,14 +76,7 @@ final class SnapshotFile implements SnapshotSink<Snapshot> {
       requireNotOlderThanTarget();
     } else if (revision.compareTo(required) < 0) {
       wasTooOld = true;
-      throw failure(
-          Code.UNAVAILABLE,
-          "the backup ends at revision "
-              + revision
-              + ", but the cluster had reached revision "
-              + required
-              + ". A proxy may have chosen a lagging member; take the snapshot again, or connect"
-              + " to a healthy member directly");
+      throw origin.tooOld();
     }
   }
 
@@ -97,7 +87,7 @@ final class SnapshotFile implements SnapshotSink<Snapshot> {
     try (FileChannel existing = FileChannel.open(target)) {
       Revision kept = SnapshotRevision.of(existing);
       if (revision.compareTo(kept) < 0) {
-        throw failure(
+        throw origin.failure(
             Code.FAILED_PRECONDITION,
             "no quorum has confirmed the backup, and its revision "
                 + revision
@@ -118,11 +108,6 @@ final class SnapshotFile implements SnapshotSink<Snapshot> {
   @Override
   public void discard() throws IOException {
     part.discard();
-  }
-
-  private EtcdException failure(Code code, String detail) {
-    var call = new EtcdException.Call(Rpcs.Maintenance.SNAPSHOT.operation(), source, 1);
-    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, call, detail, null);
   }
 
   private UncheckedIOException unwritable(IOException cause) {

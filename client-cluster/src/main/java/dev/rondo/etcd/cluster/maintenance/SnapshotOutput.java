@@ -1,18 +1,31 @@
 package dev.rondo.etcd.cluster.maintenance;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.cluster.internal.SnapshotSink;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Writes a snapshot to the application's output stream. */
-record SnapshotOutput(OutputStream out, SnapshotCall.Origin origin)
-    implements SnapshotSink<StreamedSnapshot> {
+final class SnapshotOutput implements SnapshotSink<StreamedSnapshot> {
+  private final OutputStream out;
+  private final SnapshotCall.Origin origin;
+  private final RevisionSearch required;
+
+  SnapshotOutput(OutputStream out, SnapshotCall.Origin origin) {
+    this.out = out;
+    this.origin = origin;
+    this.required =
+        new RevisionSearch(Objects.requireNonNullElse(origin.required(), Revision.NONE));
+  }
+
   @Override
   public void write(SnapshotResponse chunk) {
+    required.add(chunk.getBlob());
     try {
       chunk.getBlob().writeTo(out);
     } catch (IOException e) {
@@ -22,14 +35,15 @@ record SnapshotOutput(OutputStream out, SnapshotCall.Origin origin)
 
   @Override
   public StreamedSnapshot finish(long size, Bytes digest, Optional<String> version) {
+    if (!required.isFound()) {
+      throw origin.tooOld();
+    }
     try {
       out.flush();
     } catch (IOException e) {
       throw unwritable(e);
     }
-    // The backup's revision cannot be read from a stream, so the member's check is the only proof.
-    boolean isCurrent = origin.required() != null && origin.isCheckedMember();
-    return new StreamedSnapshot(size, digest, version, !isCurrent);
+    return new StreamedSnapshot(size, digest, version, origin.required() == null);
   }
 
   private static UncheckedIOException unwritable(IOException cause) {

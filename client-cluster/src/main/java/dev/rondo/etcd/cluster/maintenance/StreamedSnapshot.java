@@ -13,9 +13,8 @@ import java.util.Optional;
  *     bytes.
  * @param version the version of the backup's storage format; empty before etcd 3.6
  * @param mayBeOld whether the backup may lack acknowledged writes, because none of the client's
- *     endpoints could confirm a quorum, because the member's data has diverged, or because an L7
- *     (gRPC) load balancer has chosen the member. If false, the backup contains all writes that
- *     were acknowledged before the call.
+ *     endpoints could confirm a quorum, or because the member's data has diverged. If false, the
+ *     backup contains all writes that were acknowledged before the call.
  */
 public record StreamedSnapshot(
     long size, Bytes digest, Optional<String> version, boolean mayBeOld) {

@@ -114,7 +114,7 @@ final class Voters implements AutoCloseable {
         routes.remove(id);
         route.close();
       }
-      route = await(calls.reach(id, owner.operation()));
+      route = await(calls.reach(id, MemberRoute.Preference.ADVERTISED, owner.operation()));
       routes.put(id, route);
     }
     return route.calls();

@@ -1,6 +1,9 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -10,15 +13,19 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.cluster.maintenance.DefragmentEvent;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.integration.rig.FaultRig;
 import dev.rondo.etcd.integration.rig.WithFaultRig;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.Wiretap;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -27,10 +34,12 @@ import dev.rondo.etcd.testing.front.Nginx;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.io.OutputStream;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -173,7 +182,7 @@ class AdvertisedMembersTest {
     assertThat(failureOf(refused)).hasMessageContainingAll(leader.endpoint(), "refused");
     assertThat(failureOf(dropped)).hasMessageContaining("no response from the server");
     assertThatThrownBy(() -> etcd.maintenance().moveLeader(followerId))
-        .hasMessageContainingAll("no endpoint leads to the leader", leader.endpoint());
+        .hasMessageContainingAll("No endpoint leads to the leader", leader.endpoint());
   }
 
   @FullRun.Scenarios
@@ -197,7 +206,7 @@ class AdvertisedMembersTest {
 
   @FullRun.Scenarios
   @Test
-  void bypassesAnL7LoadBalancerWhoseStreamedBackupMayBeOld() {
+  void bypassesAnL7LoadBalancer() {
     rig.requireAmong(EtcdBackend.real());
     EtcdCluster cluster = rig.start();
     try (Nginx nginx = Nginx.start(cluster);
@@ -213,9 +222,109 @@ class AdvertisedMembersTest {
         assertThat(maintenance.snapshotOfMember(MemberId.of(member.id()), out).mayBeOld())
             .isFalse();
       }
-      var endpoint = etcd.connection().endpoints().get(0).endpoint();
-      assertThat(maintenance.snapshot(endpoint, out).mayBeOld()).isTrue();
     }
+  }
+
+  @Test
+  void defragmentsAtTheAdvertisedUrlRatherThanThroughAnotherAddress() {
+    EtcdCluster cluster = rig.start(rig.backend().cluster().members(3).proxied());
+    List<String> others = cluster.members().stream().map(EtcdMember::directEndpoint).toList();
+    try (Etcd etcd = Etcd.builder().endpoints(others).build()) {
+      FaultRig.awaitConnected(etcd);
+      List<Integer> connections = new ArrayList<>();
+
+      etcd.maintenance()
+          .defragmentCluster(
+              options ->
+                  options.listener(
+                      event -> {
+                        if (event instanceof DefragmentEvent.Started turn) {
+                          connections.add(
+                              cluster.memberWithId(turn.id().value()).proxy().connections());
+                        }
+                      }));
+
+      assertThat(connections).hasSize(3).allMatch(count -> count > 0);
+      cluster.members().forEach(member -> member.proxy().refuse());
+      assertThat(etcd.maintenance().defragmentCluster()).hasSize(3);
+    }
+  }
+
+  @Test
+  void concurrentCallsShareAConnectionAndAGracefulCloseWaitsForThem() {
+    rig.start(rig.backend().cluster().members(3).proxied());
+    EtcdMember target = rig.follower();
+    MemberId id = MemberId.of(target.id());
+    Etcd etcd = rig.connect(rig.leader());
+    target.proxy().delay(ofMillis(100)); // so that the calls overlap
+    long before = target.proxy().accepted();
+
+    var calls = Stream.generate(() -> patient(etcd).async().statusOfMember(id)).limit(100).toList();
+
+    assertThat(etcd.close(PATIENCE)).isTrue();
+    assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(PATIENCE));
+    assertThat(target.proxy().accepted() - before).isLessThan(20);
+  }
+
+  @FullRun.Scenarios
+  @Test
+  void waitsForItsOwnEndpointIfItCannotLogInAtTheAdvertisedUrl() {
+    EtcdCluster cluster =
+        rig.start(rig.backend().cluster().members(5).proxied().flag("--bcrypt-cost=4"));
+    EtcdMember target = cluster.member(1);
+    MemberId id = MemberId.of(target.id());
+    Guarded.guard(cluster);
+    try (TcpProxy own = TcpProxy.to("127.0.0.1", port(target));
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(cluster.member(0).endpoint(), "http://" + own.authority())
+                .user(Guarded.ROOT, Guarded.ROOT_PASSWORD)
+                .build()) {
+      etcd.kv().put("a", "b");
+      cluster.members().forEach(EtcdMember::awaitApplied);
+      cluster.members().subList(2, 5).forEach(EtcdMember::kill);
+      own.refuse();
+      own.cut();
+      await().until(() -> etcd.connection().endpoints().get(1).members().isEmpty());
+      long before = target.proxy().accepted();
+
+      var status = patient(etcd).async().statusOfMember(id);
+      await().until(() -> target.proxy().accepted() > before);
+      Sleep.of(ofSeconds(1));
+      own.heal();
+
+      assertThat(status).succeedsWithin(PATIENCE);
+    }
+  }
+
+  @FullRun.Scenarios
+  @Test
+  void moveLeaderFindsTheSuccessorOfADeadLeader() {
+    rig.start(rig.backend().cluster().members(5));
+    EtcdMember leader = rig.leader();
+    EtcdMember entry = rig.follower();
+    MemberId id = MemberId.of(entry.id());
+    Etcd etcd = rig.connect(entry);
+    leader.kill();
+
+    etcd.maintenance().with(call -> call.timeout(PATIENCE)).moveLeader(id);
+
+    assertThat(rig.cluster().awaitLeader()).isEqualTo(entry);
+  }
+
+  @FullRun.Scenarios
+  @Test
+  void moveLeaderHasAnUnknownOutcomeIfTheLeaderHasNotAnswered() {
+    rig.start();
+    List<EtcdMember> followers = rig.cluster().followers();
+    Etcd etcd = rig.connect(followers.get(0));
+    EtcdMember target = followers.get(1);
+    MemberId id = MemberId.of(target.id());
+    target.pause(); // the leader accepts the request, and waits for the target
+
+    assertThatThrownBy(
+            () -> etcd.maintenance().with(call -> call.timeout(ofSeconds(5))).moveLeader(id))
+        .isInstanceOf(OutcomeUnknownException.class);
   }
 
   private static MaintenanceClient patient(Etcd etcd) {

@@ -36,8 +36,10 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +105,14 @@ class SnapshotTest {
       KvClient kv = client.kv();
       Path file = folder.resolve("backup.db");
       Endpoint member = Endpoint.parse(etcd.member(0).endpoint());
-      Supplier<Revision> backUp = () -> client.maintenance().snapshot(member, file).revision();
+      Supplier<Revision> backUp =
+          () -> {
+            try (Etcd backup = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+              // The stream form fails unless it finds the revision too.
+              backup.maintenance().snapshot(member, OutputStream.nullOutputStream());
+              return backup.maintenance().snapshot(member, file).revision();
+            }
+          };
       assertThat(backUp.get()).as("without keys").isEqualTo(Revision.of(1));
 
       kv.put("kept", "");
@@ -124,6 +133,12 @@ class SnapshotTest {
 
       etcd.restore(file);
       assertThat(etcd.member(0).status().getHeader().getRevision()).isEqualTo(deleted.value());
+      assertThat(backUp.get()).as("after a restore").isEqualTo(deleted);
+
+      if (backend.version().isAtLeast(3, 6)) {
+        etcd.restore(file, "--bump-revision=1000", "--mark-compacted");
+        assertThat(backUp.get().value()).as("after a bump").isGreaterThan(1000);
+      }
     }
   }
 
@@ -188,6 +203,27 @@ class SnapshotTest {
   }
 
   @Test
+  void theJetcdBridgeKeepsNoReferenceToAFinishedStream() {
+    try (EtcdCluster etcd = backend.cluster().start();
+        Client bridge = Client.builder().endpoints(etcd.member(0).endpoint()).build()) {
+      WeakReference<OutputStream> out = backUpIntoMemory(bridge);
+
+      await()
+          .until(
+              () -> {
+                System.gc();
+                return out.get() == null;
+              });
+    }
+  }
+
+  private static WeakReference<OutputStream> backUpIntoMemory(Client bridge) {
+    OutputStream out = new ByteArrayOutputStream();
+    bridge.getMaintenanceClient().snapshot(out).join();
+    return new WeakReference<>(out);
+  }
+
+  @Test
   void aBackupFromALaggingMemberBehindAProxyIsNotSaved() {
     assumeTrue(backend.isPartitionable(), "needs an etcd outside a container");
     try (EtcdCluster etcd = backend.cluster().members(3).partitionable().start()) {
@@ -218,6 +254,9 @@ class SnapshotTest {
 
         assertThatThrownBy(() -> client.maintenance().snapshot(endpoint, folder.resolve("a.db")))
             .hasMessageContaining("A proxy may have chosen a lagging member");
+        assertThatThrownBy(
+                () -> client.maintenance().snapshot(endpoint, OutputStream.nullOutputStream()))
+            .hasMessageContainingAll("A proxy may have chosen a lagging member", "be discarded");
 
         assertThat(folder).isEmptyDirectory();
       } finally {
