@@ -149,7 +149,10 @@ public final class MemberPromotion<T> {
                 leader == null
                     ? leaderIsUnreachable(status, failure)
                     : send.apply(leader.calls().with(deadline.calls().settings())));
-    var unused = promotion.handle((result, failure) -> route.thenAccept(MemberRoute::close));
+    var unused =
+        promotion
+            .handle((result, failure) -> true)
+            .thenAcceptBoth(route, (over, leader) -> leader.close());
     return promotion;
   }
 
