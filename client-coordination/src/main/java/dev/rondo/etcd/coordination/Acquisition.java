@@ -71,7 +71,7 @@ record Acquisition<H extends HeldLock>(
   }
 
   /** Passes the outcome to a future. If its caller gives up, the lock is released. */
-  private <T> OperationFuture<T> handOver(Function<Optional<H>, T> result, Executor completion) {
+  <T> OperationFuture<T> handOver(Function<Optional<H>, T> result, Executor completion) {
     var future = new OperationFuture<T>(operation, WriteOutcome.NOT_APPLIED, scheduler, completion);
     future.onAbandoned(
         () -> {

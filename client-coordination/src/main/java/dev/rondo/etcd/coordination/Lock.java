@@ -3,8 +3,12 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.EtcdException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed lock. Depending on where you get it, it is an {@linkplain CoordinationClient#lock
@@ -51,10 +55,39 @@ public final class Lock {
   /**
    * Acquires the lock like {@link #acquire}, but without blocking. If you cancel the future or
    * complete it yourself, the client stops the attempt, and releases the lock if it has just been
-   * acquired.
+   * acquired. In Reactor or in a Kotlin coroutine, use {@link #withLockAsync} instead, because a
+   * cancellation there can discard the held lock without closing it.
    */
   public CompletableFuture<HeldLock> acquireAsync(Duration timeout) {
     return attempt(timeout).future(Optional::orElseThrow, recipes.callbacks());
+  }
+
+  /**
+   * Acquires the lock without blocking, calls {@code work}, and releases the lock when the stage
+   * that {@code work} has returned completes.
+   *
+   * <p>If you cancel the returned future, or complete it yourself as {@code orTimeout} does, before
+   * the work has started, the client stops the attempt and never calls {@code work}. Work that has
+   * started is not cancelled, and keeps the lock until its stage completes. If that work fails, the
+   * client logs the failure.
+   *
+   * <p>The stage must complete only when the work has stopped. Do not cancel it or call {@code
+   * orTimeout} on it, because both complete a future while the code behind it continues. A stage
+   * that never completes keeps the lock until the client is closed.
+   *
+   * @param wait how long to wait for the lock, including the requests to etcd, like the timeout of
+   *     {@link #acquire}. It does not limit the work
+   * @param work is called at most once, on the connection's executor
+   * @return a future that completes after the release, with the result or the exception of the
+   *     work. If the lock is not acquired, the future fails as described for {@link #acquire}. If
+   *     the lock was lost before the stage completed, the future fails with an {@link
+   *     EtcdException} with code {@code GUARD_FAILED}, whose cause is any exception of the work
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> withLockAsync(
+      Duration wait, Function<? super HeldLock, ? extends CompletionStage<T>> work) {
+    Objects.requireNonNull(wait, "wait");
+    Objects.requireNonNull(work, "work");
+    return new LockedWork<T>(attempt(wait), recipes.callbacks(), work).start();
   }
 
   /**

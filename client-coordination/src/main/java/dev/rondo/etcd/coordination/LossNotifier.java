@@ -38,7 +38,7 @@ final class LossNotifier {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final Queue<Registration> listeners = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> taskEnd = CompletableFuture.completedFuture(null);
-  private volatile @Nullable Thread taskThread;
+  private volatile @Nullable Thread taskThread; // null unless the task is a leader's
   private volatile @Nullable Thread notifyingThread; // with a direct executor, listeners run here
   private volatile boolean isClosed;
 
@@ -80,6 +80,11 @@ final class LossNotifier {
   void setTaskEnd(CompletableFuture<Void> end) {
     taskEnd = end.copy();
     taskThread = Thread.currentThread();
+  }
+
+  /** Like {@link #setTaskEnd}, for the stage of {@link Lock#withLockAsync}, which has no thread. */
+  void setStageEnd(CompletableFuture<?> end) {
+    taskEnd = end.handle((value, failure) -> null);
   }
 
   /**
@@ -160,11 +165,13 @@ final class LossNotifier {
     if (!stopped.isDone() && !tasks.scheduler().isClosed()) {
       log.warn(
           "the {} was lost {} s ago, but {} has not finished; another process may take over"
-              + " while this one is still working. Keep onLoss listeners short, and make a"
-              + " leader's task end promptly when it is interrupted",
+              + " while this one is still working. Keep onLoss listeners short, and make the"
+              + " work end promptly after a loss or an interrupt",
           name.get(),
           STOP_TIMEOUT.toSeconds(),
-          taskEnd.isDone() ? "an onLoss listener" : "the leader's task");
+          taskEnd.isDone()
+              ? "an onLoss listener"
+              : taskThread == null ? "the work of withLockAsync" : "the leader's task");
     }
     stopped.complete(null);
   }

@@ -20,7 +20,7 @@
  *   <li>{@code LossNotifier} gives a holder time to stop before the client deletes the key of a
  *       lost lock.
  *   <li>{@code Acquisition} passes the lock to the application, or releases it if the application
- *       has given up.
+ *       has given up. {@code LockedWork} also releases the lock after asynchronous work.
  * </ul>
  *
  * <p>Their mutable state is mostly confined to the <em>task loop</em>, {@code Recipes.tasks}, which

@@ -22,7 +22,8 @@ public final class KotlinProgram {
   private static final List<String> LIBRARIES =
       List.of(
           "org.jetbrains.kotlin:kotlin-stdlib:2.1.21",
-          "org.jetbrains.kotlinx:kotlinx-coroutines-core-jvm:1.8.0");
+          "org.jetbrains.kotlinx:kotlinx-coroutines-core-jvm:1.8.0",
+          "org.jetbrains.kotlinx:kotlinx-coroutines-jdk9:1.8.0");
 
   private final String classPath;
 

@@ -45,15 +45,20 @@ class KotlinTest {
 
   @Test
   @FullRun.BeforeRelease
-  void aCancelledCoroutineLeaksALockUnlessItUsesAwaitAndUse() throws Exception {
+  void aCancelledCoroutineLeaksNothingWithTheDocumentedForms() throws Exception {
     assertThat(program.run("CancellationsKt"))
         .containsSubsequence(
             "await().use: 1 holders",
-            "awaitAndUse: 0 holders",
-            "awaitAndUse with an Optional: 0 holders",
-            "cancelled while waiting: the next caller gets the lock",
-            "10 handles were closed at their end",
-            "10 handles were closed by a cancellation");
+            "withLockAsync: released after a late cancellation",
+            "withLockAsync: released after a cancellation in the queue",
+            "withLockAsync: held during the clean-up of cancelled work, and then released",
+            "withLockAsync: released before the exception of the work arrives",
+            "withLockAsync: a lost lock fails with GUARD_FAILED",
+            "withLockAsync: wrote 7",
+            "asFlow: the watch is closed by a cancellation",
+            "8 handles were closed at their end",
+            "8 handles were closed by a cancellation")
+        .noneMatch(line -> line.contains("stopped waiting"));
   }
 
   @Test

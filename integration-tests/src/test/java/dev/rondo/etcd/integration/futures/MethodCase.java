@@ -198,6 +198,9 @@ record MethodCase(
         on(Lock.class, "acquireAsync tryAcquireAsync", MethodCase::lock),
         on(Lock.class, "acquireAsync tryAcquireAsync", caller -> lock(caller.behindAHolder()))
             .waitingAfter(2),
+        on(Lock.class, "withLockAsync", caller -> lock(withWork(caller))),
+        on(Lock.class, "withLockAsync", caller -> lock(withWork(caller).behindAHolder()))
+            .waitingAfter(2),
         on(Election.class, "campaignAsync", MethodCase::election),
         on(Election.class, "campaignAsync", caller -> election(caller.behindAHolder()))
             .waitingAfter(2),
@@ -208,6 +211,13 @@ record MethodCase(
 
   private static Lock lock(MethodCaller caller) {
     return caller.coordination().lock(NAME);
+  }
+
+  /** The work has no result, so that the test does not clean up after it. */
+  private static MethodCaller withWork(MethodCaller caller) {
+    Function<HeldLock, CompletableFuture<Void>> work =
+        held -> held.kv().async().get(NAME).thenAccept(found -> {});
+    return caller.with(work);
   }
 
   private static Election election(MethodCaller caller) {

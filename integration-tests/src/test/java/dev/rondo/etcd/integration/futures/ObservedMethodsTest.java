@@ -49,6 +49,7 @@ class ObservedMethodsTest {
   private static boolean isACallThatEnds(MethodCase given) {
     return given.type().getName().startsWith("dev.rondo.")
         && !NO_CALLS.contains(given.type())
+        && !given.names().equals("withLockAsync") // several calls; see LockedWorkTest
         && given.handOvers() == Integer.MAX_VALUE;
   }
 

@@ -172,13 +172,17 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
       final class %1$s extends ExampleProgram {
         java.nio.file.Path ca, certificate, privateKey, directory;
         char[] password;
-        String proxyUrl;
+        String proxyUrl, caPem, certificatePem, keyPem;
         java.util.Map<String, String> translation;
         dev.rondo.etcd.balancer.ConnectionBuilder<dev.rondo.etcd.Etcd> builder;
         dev.rondo.etcd.cluster.Member old;
         java.net.URI peerUrl;
 
         void startServer(dev.rondo.etcd.cluster.MemberAdded added) {}
+
+        reactor.core.publisher.Mono<String> writeReport(dev.rondo.etcd.coordination.HeldLock held) {
+          return reactor.core.publisher.Mono.empty();
+        }
 
         %1$s(java.util.List<String> endpoints, dev.rondo.etcd.Etcd etcd) {
           super(endpoints, etcd);
