@@ -23,6 +23,13 @@ final class Required {
     return FileText.strip(value(name, text));
   }
 
+  static String pem(String name, String text) {
+    if (text(name, text).isEmpty()) {
+      throw new IllegalArgumentException(name + " must be PEM text, but was empty" + HINT);
+    }
+    return text;
+  }
+
   static Path file(String name, Path file) {
     if (value(name, file).toString().isEmpty()) {
       throw new IllegalArgumentException(name + " must not be an empty path" + HINT);

@@ -199,6 +199,20 @@ public final class Tls {
       return this;
     }
 
+    /**
+     * Trusts only the certificates in this PEM text, for example from an environment variable or a
+     * secret manager. They replace any certificates that were trusted earlier. To rotate them, call
+     * {@link Connection#replaceTls}.
+     *
+     * @param text one or more PEM blocks. Indentation, the kind of line break and a byte order mark
+     *     do not matter.
+     * @throws IllegalArgumentException if the text contains no certificate, or a damaged one
+     */
+    public Builder trustPem(String text) {
+      return trust(
+          CertificateFile.parse("the argument of trustPem", Required.pem("trustPem", text)));
+    }
+
     private Builder trustOnly(FileBacked<List<X509Certificate>> next) {
       if (trusted != null && !next.files().containsAll(trusted.files())) {
         ConnectionLog.get()
@@ -277,6 +291,23 @@ public final class Tls {
         throw new IllegalArgumentException("the private key does not belong to the certificate");
       }
       identity = FileBacked.fixed(matching.get());
+      return this;
+    }
+
+    /**
+     * Sets the client certificate for mutual TLS from PEM text, which may be formatted as for
+     * {@link #trustPem}. To rotate the certificate, call {@link Connection#replaceTls}.
+     *
+     * @param chain the client certificate and its issuer certificates, in any order
+     * @param key the unencrypted private key, in one of the forms that {@link #identity(Path,
+     *     Path)} reads. It may be the same text as {@code chain}.
+     * @throws IllegalArgumentException if a text is invalid, or if the key does not match the
+     *     certificate. The message never includes the key.
+     */
+    public Builder identityPem(String chain, String key) {
+      identity =
+          FileBacked.fixed(
+              IdentityFiles.parse(Required.pem("chain", chain), Required.pem("key", key)));
       return this;
     }
 

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -38,49 +40,61 @@ public final class CertificateFile {
    * of other types, such as keys.
    */
   public static List<X509Certificate> read(Path file, byte[] content) {
+    return read(PemSource.of(file), content);
+  }
+
+  /**
+   * Like {@link #read(Path, byte[])}, for PEM text.
+   *
+   * @param name describes the text in error messages
+   */
+  public static List<X509Certificate> parse(String name, String text) {
+    return read(PemSource.text(name), text.getBytes(UTF_8));
+  }
+
+  static List<X509Certificate> read(PemSource source, byte[] content) {
     if (PemBlock.isDer(content)) {
       return decode(
-          file,
+          source,
           content,
           "is damaged or in another form (trustStore and keyStore read PKCS#12). Pass a PKCS#12"
               + " file to one of those methods, or export the file again");
     }
-    List<PemBlock> blocks = PemBlock.all(file, content);
+    List<PemBlock> blocks = PemBlock.all(source, content);
     List<X509Certificate> certificates = new ArrayList<>();
     for (PemBlock block : blocks) {
       if (block.label().equals("TRUSTED CERTIFICATE")) {
         // Despite its label, such a block may mark a CA as distrusted, which the JDK would ignore.
-        throw refused(file, "has BEGIN TRUSTED CERTIFICATE (openssl x509 converts it)", null);
+        throw refused(source, "has BEGIN TRUSTED CERTIFICATE (openssl x509 converts it)", null);
       }
       if (LABELS.contains(block.label())) {
-        block.requireRealLineEnds(file);
-        certificates.addAll(
-            decode(file, block.content(), "is damaged. Copy or export the file again"));
+        block.requireRealLineEnds(source);
+        certificates.addAll(decode(source, block.content(), "is damaged. " + source.copyAgain()));
       }
     }
     if (certificates.isEmpty()) {
       String found = blocks.isEmpty() ? PemBlock.NONE : "BEGIN " + blocks.get(0).label();
       throw refused(
-          file,
+          source,
           Base64File.matches(content)
               ? Base64File.REASON
-              : "has " + found + ". Pass the certificate file instead",
+              : "has " + found + ". " + source.passInstead("Pass the certificate file instead"),
           null);
     }
     return certificates;
   }
 
-  private static List<X509Certificate> decode(Path file, byte[] der, String otherwise) {
+  private static List<X509Certificate> decode(PemSource source, byte[] der, String otherwise) {
     try {
       var certificates =
           CertificateFactory.getInstance("X.509")
               .generateCertificates(new ByteArrayInputStream(der));
       if (certificates.isEmpty()) {
-        throw refused(file, otherwise, null);
+        throw refused(source, otherwise, null);
       }
       return certificates.stream().map(X509Certificate.class::cast).toList();
     } catch (CertificateException e) {
-      throw refused(file, hasEmptyIssuer(e) ? NAMELESS_CA : otherwise, e);
+      throw refused(source, hasEmptyIssuer(e) ? NAMELESS_CA : otherwise, e);
     }
   }
 
@@ -94,8 +108,9 @@ public final class CertificateFile {
   }
 
   private static IllegalArgumentException refused(
-      Path file, String reason, @Nullable Throwable cause) {
+      PemSource source, String reason, @Nullable Throwable cause) {
+    String forms = source.isFile() ? "PEM, DER or PKCS#7" : "PEM";
     return new IllegalArgumentException(
-        file + " must hold certificates in PEM, DER or PKCS#7 form, but " + reason, cause);
+        source + " must hold certificates in " + forms + " form, but " + reason, cause);
   }
 }

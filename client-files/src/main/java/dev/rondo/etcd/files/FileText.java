@@ -22,21 +22,25 @@ public final class FileText {
    * @throws IllegalArgumentException if the content is not UTF-8 text
    */
   public static CharBuffer decode(Path file, ByteBuffer content) {
+    return decode(file.toString(), content);
+  }
+
+  static CharBuffer decode(String name, ByteBuffer content) {
     try {
       CharBuffer text = UTF_8.newDecoder().decode(content);
       // ASCII letters in UTF-16 are also valid UTF-8, with a zero next to each letter.
       if (text.chars().anyMatch(letter -> letter == 0)) {
-        throw notUtf8(file, " (it has NUL characters)");
+        throw notUtf8(name, " (it has NUL characters)");
       }
       return text;
     } catch (CharacterCodingException e) {
-      throw notUtf8(file, "");
+      throw notUtf8(name, "");
     }
   }
 
-  private static IllegalArgumentException notUtf8(Path file, String detail) {
+  private static IllegalArgumentException notUtf8(String name, String detail) {
     return new IllegalArgumentException(
-        file + " is not UTF-8 text" + detail + ". Save the file as UTF-8");
+        name + " is not UTF-8 text" + detail + ". Save the file as UTF-8");
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -8,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds an {@link Identity} from a key file and a certificate file. The certificates in the file
- * may be in any order.
+ * Builds an {@link Identity} from a key and certificates, in files or as text. The certificates may
+ * be in any order.
  */
 public final class IdentityFiles {
   private IdentityFiles() {}
@@ -22,8 +24,27 @@ public final class IdentityFiles {
    */
   public static Identity read(
       Path chainFile, byte[] chain, Path keyFile, byte[] key, @Nullable FilePassword password) {
-    List<X509Certificate> certificates = CertificateFile.read(chainFile, chain);
-    PemKey pemKey = PemKey.read(keyFile, key, password);
+    return read(PemSource.of(chainFile), chain, PemSource.of(keyFile), key, password);
+  }
+
+  /** Like {@link #read(Path, byte[], Path, byte[], FilePassword)}, for unencrypted PEM text. */
+  public static Identity parse(String chain, String key) {
+    return read(
+        PemSource.text("the chain argument of identityPem"),
+        chain.getBytes(UTF_8),
+        PemSource.text("the key argument of identityPem"),
+        key.getBytes(UTF_8),
+        null);
+  }
+
+  private static Identity read(
+      PemSource chainSource,
+      byte[] chain,
+      PemSource keySource,
+      byte[] key,
+      @Nullable FilePassword password) {
+    List<X509Certificate> certificates = CertificateFile.read(chainSource, chain);
+    PemKey pemKey = PemKey.read(keySource, key, password);
     List<PrivateKey> readings =
         certificates.stream()
             .flatMap(certificate -> pemKey.decodeLike(certificate.getPublicKey()).stream())
@@ -38,10 +59,11 @@ public final class IdentityFiles {
     String kind = certificates.get(0).getPublicKey().getAlgorithm();
     throw new IllegalArgumentException(
         "the key in "
-            + keyFile
+            + keySource
             + (readings.isEmpty()
                 ? " is damaged or does not match the certificate's key type (" + kind + ")"
-                : " does not belong to the certificate in " + chainFile)
-            + ". Pass a matching certificate and key to identity(...)");
+                : " does not belong to the certificate in " + chainSource)
+            + ". Pass a matching certificate and key to "
+            + keySource.identityMethod());
   }
 }

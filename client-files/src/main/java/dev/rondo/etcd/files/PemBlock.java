@@ -1,7 +1,7 @@
 package dev.rondo.etcd.files;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -44,44 +44,61 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
   private static final Pattern LABEL = Pattern.compile(".{1,40}");
 
   /**
-   * Returns all blocks in a file. Ignores the text between the blocks.
+   * Returns all blocks in a file or text. Ignores the text between the blocks.
    *
    * @throws IllegalArgumentException if the file is not UTF-8, or if a block has a damaged BEGIN
    *     line or no END line, for example because the file is still being written
    */
-  static List<PemBlock> all(Path file, byte[] content) {
+  static List<PemBlock> all(PemSource source, byte[] content) {
     List<PemBlock> blocks = new ArrayList<>();
-    Matcher matcher = BLOCK.matcher(FileText.decode(file, ByteBuffer.wrap(content)));
+    CharBuffer text = FileText.decode(source.name(), ByteBuffer.wrap(content));
+    Matcher matcher = BLOCK.matcher(text);
     while (matcher.find()) {
       String label = matcher.group(1);
       if (!LABEL.matcher(label).matches()) {
         throw new IllegalArgumentException(
-            file
+            source
                 + " must hold whole PEM blocks, but a BEGIN line does not end with a label and"
-                + " -----. Copy or export the file again");
+                + " -----. "
+                + source.copyAgain());
       }
       if (matcher.group(3) == null) {
         throw new IllegalArgumentException(
-            file
+            source
                 + " must hold whole PEM blocks, but a block has no END line (BEGIN "
                 + label
-                + "). Copy or export the file again");
+                + "). "
+                + source.copyAgain());
       }
       String body = matcher.group(2);
       blocks.add(
           new PemBlock(label, decoded(body), body.contains("Proc-Type:"), body.contains("\\n")));
     }
+    if (!source.isFile() && matcher.replaceAll("").lines().anyMatch(PemBlock::hidesABlock)) {
+      throw new IllegalArgumentException(
+          source
+              + " must have each -----BEGIN at the start of a line, but has other characters before"
+              + " one, such as a quote, a variable name or the two characters \\n. Remove them");
+    }
     return blocks;
+  }
+
+  /**
+   * Returns whether a line outside all blocks has a BEGIN that is not commented out. Text from a
+   * variable often keeps its quotes, and skipping that block would silently drop the first CA.
+   */
+  private static boolean hidesABlock(String line) {
+    return line.contains("-----BEGIN") && !FileText.strip(line).startsWith("#");
   }
 
   /**
    * Rejects a block whose line breaks are escaped as {@code \n}, which happens when PEM text is
    * copied from JSON or from a variable.
    */
-  void requireRealLineEnds(Path file) {
+  void requireRealLineEnds(PemSource source) {
     if (hasEscapedLineEnds) {
       throw new IllegalArgumentException(
-          file
+          source
               + " must hold PEM with real line ends, but has the two characters \\n in their place"
               + " (printf '%b' converts them)");
     }

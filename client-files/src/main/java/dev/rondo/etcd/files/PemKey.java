@@ -2,7 +2,6 @@ package dev.rondo.etcd.files;
 
 import java.io.IOException;
 import java.nio.CharBuffer;
-import java.nio.file.Path;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -18,7 +17,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** A private key from a PEM file. Error messages never include the contents of the file. */
+/** A private key in PEM form. Error messages never include the key. */
 final class PemKey {
   private final byte[] encoded;
   private final @Nullable String algorithm; // null for PKCS#8, which includes the algorithm
@@ -29,23 +28,23 @@ final class PemKey {
   }
 
   /**
-   * Returns the first key in {@code file}.
+   * Returns the first key in {@code source}.
    *
    * @param password null if the key is not encrypted
    */
-  static PemKey read(Path file, byte[] content, @Nullable FilePassword password) {
+  static PemKey read(PemSource source, byte[] content, @Nullable FilePassword password) {
     if (PemBlock.isDer(content)) {
       throw noKey(
-          file, "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)");
+          source, "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)");
     }
-    for (PemBlock block : PemBlock.all(file, content)) {
+    for (PemBlock block : PemBlock.all(source, content)) {
       boolean isKey = block.label().endsWith("PRIVATE KEY");
       if (isKey) {
-        block.requireRealLineEnds(file);
+        block.requireRealLineEnds(source);
       }
       if (block.isOldEncryption()) {
         throw new IllegalArgumentException(
-            file
+            source
                 + " must hold a key in PKCS#8 form if it is encrypted (BEGIN ENCRYPTED PRIVATE"
                 + " KEY), but has it in OpenSSL's old form (Proc-Type: 4,ENCRYPTED; openssl pkcs8"
                 + " -topk8 -v2 aes-256-cbc converts it)");
@@ -55,28 +54,29 @@ final class PemKey {
           case "PRIVATE KEY" -> new PemKey(block.content(), null);
           case "RSA PRIVATE KEY" -> new PemKey(block.content(), "RSA");
           case "EC PRIVATE KEY" -> new PemKey(block.content(), "EC");
-          case "ENCRYPTED PRIVATE KEY" -> encrypted(file, block.content(), password);
-          default -> throw otherKey(file, block.label());
+          case "ENCRYPTED PRIVATE KEY" -> encrypted(source, block.content(), password);
+          default -> throw otherKey(source, block.label());
         };
       }
     }
     throw noKey(
-        file,
+        source,
         Base64File.matches(content)
             ? Base64File.REASON
             : "has "
                 + PemBlock.NONE
-                + ". Pass the key file as the second argument of identity(...)");
+                + ". "
+                + source.passInstead("Pass the key file as the second argument of identity(...)"));
   }
 
-  private static IllegalArgumentException noKey(Path file, String reason) {
+  private static IllegalArgumentException noKey(PemSource source, String reason) {
     return new IllegalArgumentException(
-        file + " must hold a private key in PEM form, but " + reason);
+        source + " must hold a private key in PEM form, but " + reason);
   }
 
-  private static IllegalArgumentException otherKey(Path file, String label) {
+  private static IllegalArgumentException otherKey(PemSource source, String label) {
     return new IllegalArgumentException(
-        file
+        source
             + " must hold a key as PRIVATE KEY, RSA PRIVATE KEY, EC PRIVATE KEY or ENCRYPTED"
             + " PRIVATE KEY, but has BEGIN "
             + label
@@ -100,17 +100,24 @@ final class PemKey {
     }
   }
 
-  private static PemKey encrypted(Path file, byte[] content, @Nullable FilePassword password) {
+  private static PemKey encrypted(
+      PemSource source, byte[] content, @Nullable FilePassword password) {
+    if (!source.isFile()) {
+      throw new IllegalArgumentException(
+          source
+              + " is encrypted, but identityPem(...) takes no password. Decrypt the key (openssl"
+              + " pkey), or pass files to Tls.Builder.identity(chain, key, password)");
+    }
     if (password == null) {
       throw new IllegalArgumentException(
-          file
+          source
               + " holds an encrypted key, which needs a password, but none was given to"
               + " identity(...). Call Tls.Builder.identity(chain, key, password), or decrypt the key");
     }
-    return new PemKey(password.open(each -> decrypt(file, content, each)), null);
+    return new PemKey(password.open(each -> decrypt(source, content, each)), null);
   }
 
-  private static byte[] decrypt(Path file, byte[] content, char[] password) {
+  private static byte[] decrypt(PemSource source, byte[] content, char[] password) {
     // JDK 17 accepts only printable ASCII here, and later versions may encode other characters
     // differently.
     if (!CharBuffer.wrap(password)
@@ -118,7 +125,7 @@ final class PemKey {
         .allMatch(character -> character >= ' ' && character <= '~')) {
       throw new IllegalArgumentException(
           "the password of "
-              + file
+              + source
               + " must contain only printable ASCII characters. Encrypt the key with another"
               + " password (openssl pkcs8 -topk8 -v2 aes-256-cbc)");
     }
@@ -138,7 +145,7 @@ final class PemKey {
       cipher.init(Cipher.DECRYPT_MODE, key, parameters);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
-          file
+          source
               + " must hold a key with an encryption that the JDK supports, such as PBES2 with AES"
               + " (openssl pkcs8 -topk8 -v2 aes-256-cbc converts it)");
     } finally {
@@ -149,7 +156,7 @@ final class PemKey {
     } catch (InvalidKeySpecException e) {
       throw new IllegalArgumentException(
           "the key in "
-              + file
+              + source
               + " cannot be opened with the password that was given to identity(...). Pass the"
               + " password with which the key was encrypted");
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link PemBlock}, {@link PemKey} and {@link Pkcs8}, with keys that the JDK has encoded. */
 class PemPropertyTest extends ParserContract {
-  private static final Path FILE = Path.of("key.pem");
+  private static final PemSource FILE = PemSource.of(Path.of("key.pem"));
   private static final char[] PASSWORD = "password".toCharArray();
   private static final Pattern KEY_MATERIAL = Pattern.compile("[A-Za-z0-9+/]{41}");
   private static final KeyPair RSA = keyPair("RSA", 512);

@@ -136,6 +136,22 @@ class ConnectionGuideTest {
     }
   }
 
+  @Test
+  void aClientConnectsWithCertificatesFromText() throws IOException {
+    try (Certificates certificates = Certificates.create();
+        var cluster = EtcdBackend.any().cluster().tls(certificates).clientAuth().start()) {
+      String caPem = Files.readString(certificates.ca());
+      String certificatePem = Files.readString(certificates.client().certificate());
+      String keyPem = Files.readString(certificates.client().key());
+
+      Tls tls = Tls.builder().trustPem(caPem).identityPem(certificatePem, keyPem).build();
+
+      try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).tls(tls).build()) {
+        assertThat(etcd.kv().get("orders/17")).isEmpty();
+      }
+    }
+  }
+
   private static void connect(
       ConnectionBuilder<Etcd> builder, Path ca, Path certificate, Path privateKey)
       throws IOException {
