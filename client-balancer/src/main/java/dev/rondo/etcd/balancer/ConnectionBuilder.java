@@ -30,7 +30,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,6 +60,7 @@ public final class ConnectionBuilder<T> {
   private final Function<Connection, T> client;
   private Endpoints givenEndpoints = Endpoints.NONE;
   private @Nullable DnsSrv discovery;
+  private boolean areEndpointsFromVariables; // or the discovery; the application may replace either
   private @Nullable MemberSync memberSync;
   private List<InetSocketAddress> dnsServers = List.of();
   private boolean allowsNewCluster;
@@ -76,6 +79,7 @@ public final class ConnectionBuilder<T> {
   private int maxConnectionsPerEndpoint = 7;
   private GrpcTuning tuning = GrpcTuning.builder().build();
   private @Nullable UserCredentials userCredentials;
+  private boolean isUserFromVariables; // the application may replace it with a token
   private @Nullable HttpProxy proxy;
   private String userAgent = UserAgent.RONDO;
   private @Nullable DropInSettings dropIn;
@@ -83,6 +87,77 @@ public final class ConnectionBuilder<T> {
 
   ConnectionBuilder(Function<Connection, T> client) {
     this.client = client;
+  }
+
+  /**
+   * Takes the endpoints, certificates, user and timeouts from this process's {@code ETCDCTL_*}
+   * environment variables; see {@link #fromEnvironment(Map)}.
+   */
+  public ConnectionBuilder<T> fromEnvironment() {
+    return fromEnvironment(System.getenv());
+  }
+
+  /**
+   * Takes settings from the environment variables of {@code etcdctl}. A variable that is set and
+   * not empty replaces an earlier setting, and later calls of this builder override the variable.
+   * If there are no endpoints yet, the client uses {@code 127.0.0.1:2379}, like {@code etcdctl}.
+   *
+   * <p>These variables are read, each with the prefix {@code ETCDCTL_}:
+   *
+   * <ul>
+   *   <li>{@code ENDPOINTS}, or {@code DISCOVERY_SRV} with {@code DISCOVERY_SRV_NAME}. Discovery
+   *       uses only the SRV records for TLS.
+   *   <li>{@code CACERT}, {@code CERT}, {@code KEY} and {@code INSECURE_TRANSPORT}.
+   *   <li>{@code USER} and {@code PASSWORD}.
+   *   <li>{@code DIAL_TIMEOUT} for the {@link #connectTimeout}, and {@code COMMAND_TIMEOUT} for the
+   *       call timeout.
+   * </ul>
+   *
+   * <p>For the differences from {@code etcdctl}, see the manual ({@code docs/guide/endpoints.md}).
+   *
+   * @param variables the values by their full names, such as {@code ETCDCTL_ENDPOINTS}
+   * @throws IllegalArgumentException if a variable is malformed, or would weaken TLS. The message
+   *     names the variable, and includes no secret. The builder is then unchanged.
+   * @throws IllegalStateException if {@link #tls} settings are already set, because the variables
+   *     could silently replace the CAs that they trust
+   */
+  public ConnectionBuilder<T> fromEnvironment(Map<String, String> variables) {
+    var given = new EtcdctlVariables(requireNonNull(variables, "variables"));
+    if (tls != null) {
+      throw new IllegalStateException(
+          "fromEnvironment() would replace the builder's TLS settings; call it only once, and before"
+              + " tls(...)");
+    }
+    Optional<Tls> givenTls = given.tls();
+    Optional<DnsSrv> srv = given.discovery();
+    Optional<Endpoints> listed = given.endpoints();
+    Optional<UserCredentials> user = given.user();
+    Optional<Duration> dialTimeout = given.connectTimeout();
+    calls = given.calls(calls).orElse(calls); // the last step that can throw
+
+    connectTimeout = dialTimeout.orElse(connectTimeout);
+    tls = givenTls.orElse(null);
+    if (srv.isPresent() || listed.isPresent()) {
+      discovery = srv.orElse(null);
+      givenEndpoints = listed.orElse(Endpoints.NONE);
+      areEndpointsFromVariables = true;
+    } else if (discovery == null && givenEndpoints.list().isEmpty()) {
+      endpoints(EtcdctlVariables.DEFAULT_ENDPOINT);
+      areEndpointsFromVariables = true;
+    }
+    if (user.isPresent()) {
+      userCredentials = user.get();
+      isUserFromVariables = true;
+    }
+    return this;
+  }
+
+  private void dropEndpointsFromVariables() {
+    if (areEndpointsFromVariables) {
+      givenEndpoints = Endpoints.NONE;
+      discovery = null;
+      areEndpointsFromVariables = false;
+    }
   }
 
   /** Sets the endpoints of the cluster; see {@link #endpoints(Collection)}. */
@@ -120,7 +195,9 @@ public final class ConnectionBuilder<T> {
    *     offending endpoint.
    */
   public ConnectionBuilder<T> endpoints(Collection<String> urls) {
-    givenEndpoints = Endpoints.parse(urls, tls != null);
+    Endpoints parsed = Endpoints.parse(urls, tls != null);
+    dropEndpointsFromVariables();
+    givenEndpoints = parsed;
     return this;
   }
 
@@ -130,6 +207,9 @@ public final class ConnectionBuilder<T> {
    * wait for that response, up to their timeout.
    */
   public ConnectionBuilder<T> discover(@Nullable DnsSrv srv) {
+    if (srv != null) {
+      dropEndpointsFromVariables();
+    }
     discovery = srv;
     return this;
   }
@@ -359,7 +439,9 @@ public final class ConnectionBuilder<T> {
   }
 
   private ConnectionBuilder<T> credentials(UserCredentials given) {
-    if (userCredentials != null && !userCredentials.name().equals(given.name())) {
+    if (userCredentials != null
+        && !isUserFromVariables
+        && !userCredentials.name().equals(given.name())) {
       throw new IllegalStateException(
           "a user and a token cannot be combined, but the builder was given both "
               + userCredentials.builderMethod()
@@ -368,6 +450,7 @@ public final class ConnectionBuilder<T> {
               + "; remove one of them");
     }
     userCredentials = given;
+    isUserFromVariables = false;
     return this;
   }
 
@@ -618,7 +701,7 @@ public final class ConnectionBuilder<T> {
     }
   }
 
-  private static void requireDurationInRange(String name, Duration duration) {
+  static void requireDurationInRange(String name, Duration duration) {
     if (duration.compareTo(Duration.ofMillis(100)) < 0
         || duration.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException(

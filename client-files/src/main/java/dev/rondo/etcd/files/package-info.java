@@ -5,7 +5,8 @@
  * <p>Start with {@link dev.rondo.etcd.files.CertificateFile} and {@link
  * dev.rondo.etcd.files.IdentityFiles}. The JDK parses all certificates and keys. {@code PemBlock}
  * only splits a file into its blocks, and {@code Pkcs8} converts the key formats that the JDK
- * cannot read. See {@code docs/decisions/credentials.md} for the design.
+ * cannot read. {@code GoSyntax} is here because both sides also read Go's durations and booleans.
+ * See {@code docs/decisions/credentials.md} for the design.
  */
 @NullMarked
 package dev.rondo.etcd.files;

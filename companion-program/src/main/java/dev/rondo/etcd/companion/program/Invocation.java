@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.program;
 
 import dev.rondo.etcd.companion.program.drill.DrillFault;
 import dev.rondo.etcd.companion.program.drill.DrillSettings;
+import dev.rondo.etcd.files.GoSyntax;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The arguments, the {@code ETCD_*} variables and the config file of one start, read as etcd reads
@@ -44,9 +48,9 @@ final class Invocation {
           .setUnmatchedArgumentsAllowed(true)
           .setExpandAtFiles(false)
           .setCaseInsensitiveEnumValuesAllowed(true)
-          .registerConverter(boolean.class, GoSyntax::bool)
+          .registerConverter(boolean.class, converter(GoSyntax::bool))
           .registerConverter(DrillFault.class, DrillFlags::fault)
-          .registerConverter(Duration.class, GoSyntax::duration);
+          .registerConverter(Duration.class, converter(GoSyntax::duration));
 
   /** Those from variables come first, so that flags override them. */
   private final List<String> arguments = new ArrayList<>();
@@ -173,5 +177,16 @@ final class Invocation {
     var reasons = String.valueOf(refusal.getMessage()).lines().toList();
     return "%s%n--help lists the flags.%s"
         .formatted(String.join(System.lineSeparator() + "error: ", reasons), variables);
+  }
+
+  /** picocli shows the plain message only of its own exception. */
+  private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
+    return text -> {
+      try {
+        return parser.apply(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    };
   }
 }

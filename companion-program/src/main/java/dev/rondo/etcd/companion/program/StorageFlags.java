@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.program;
 
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import dev.rondo.etcd.files.GoSyntax;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.files.GoSyntax;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -24,7 +24,9 @@ import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -56,6 +58,33 @@ class ConnectionGuideTest {
       }
 
       assertOrderIsPaid(endpoints);
+    }
+  }
+
+  @Test
+  void aClientTakesItsEndpointsFromTheEnvironment() throws Exception {
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      String variable = "ETCDCTL_ENDPOINTS=" + cluster.endpoints().get(0);
+
+      ProgramResult result =
+          JavaProgram.run(
+              JavaProgram.LIMIT,
+              List.of("env", "-i", variable),
+              JavaProgram.arguments(EnvironmentSample.class, List.of()));
+
+      assertThat(result.code()).as(result.output()).isZero();
+      assertOrderIsPaid(cluster.endpoints());
+    }
+  }
+
+  /** Needs a process of its own, because Java cannot change its environment. */
+  static final class EnvironmentSample {
+    private EnvironmentSample() {}
+
+    public static void main(String[] arguments) {
+      try (Etcd etcd = Etcd.builder().fromEnvironment().build()) {
+        etcd.kv().put("orders/17", "paid");
+      }
     }
   }
 

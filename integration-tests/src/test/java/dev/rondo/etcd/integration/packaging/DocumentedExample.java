@@ -14,7 +14,7 @@ record DocumentedExample(String name, String code) {
    */
   private static final Pattern OWN_SETUP =
       Pattern.compile(
-          "https://|Tls|httpProxy|MemberSync(?!\\.DEFAULT)|GrpcTuning"
+          "https://|Tls|fromEnvironment|httpProxy|MemberSync(?!\\.DEFAULT)|GrpcTuning"
               + "|ClusterClient|cluster\\.|addLearner|AuthClient|\\.auth\\(\\)"
               + "|\\.user\\(|Companion|\\b(Streamed)?Snapshot\\b");
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.program;
+package dev.rondo.etcd.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,12 +12,11 @@ import java.util.Locale;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
-import picocli.CommandLine.TypeConversionException;
 
 class GoSyntaxPropertyTest extends ParserContract {
   @Override
   protected List<byte[]> samples() {
-    return utf8("1h30m", "1.5s", ".25ms10us3ns", "2562047h47m16.854775807s");
+    return utf8("1h30m", "1.5s", "+5.s", "0", ".25ms10us3ns", "2562047h47m16.854775807s");
   }
 
   @Override
@@ -27,7 +26,8 @@ class GoSyntaxPropertyTest extends ParserContract {
       assertThat(GoSyntax.duration(text))
           .isBetween(Duration.ZERO, Duration.ofNanos(Long.MAX_VALUE));
     } else {
-      assertThatThrownBy(() -> GoSyntax.duration(text)).isInstanceOf(TypeConversionException.class);
+      assertThatThrownBy(() -> GoSyntax.duration(text))
+          .isExactlyInstanceOf(IllegalArgumentException.class);
     }
   }
 
