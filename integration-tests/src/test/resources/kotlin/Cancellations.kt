@@ -105,7 +105,7 @@ private fun failWhileWorking(etcd: Etcd, lock: Lock) = runBlocking {
 }
 
 private fun cancelAFlow(etcd: Etcd) = runBlocking {
-    val isOpen = { etcd.kv().watches().any { it.toString().contains("flow/") } }
+    val isOpen = { etcd.kv().watches().any { it.range() == KeyRange.prefix("flow/") } }
     val job = launch(Dispatchers.IO) { etcd.kv().watchPublisher(KeyRange.prefix("flow/")) {}.asFlow().collect {} }
     await().until { isOpen() }
     job.cancelAndJoin()

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +131,7 @@ class PublicTypesTest extends TwoProcesses {
             NEVER,
             new Thread(() -> {}),
             (Consumer<Object>) any -> {},
+            Function.identity(),
             (LeaderTask<RuntimeException>) leadership -> {})
         .filter(MethodType.methodType(type).wrap().returnType()::isInstance)
         .findFirst()
