@@ -109,8 +109,10 @@ public final class CertificateFile {
 
   private static IllegalArgumentException refused(
       PemSource source, String reason, @Nullable Throwable cause) {
-    String forms = source.isFile() ? "PEM, DER or PKCS#7" : "PEM";
-    return new IllegalArgumentException(
-        source + " must hold certificates in " + forms + " form, but " + reason, cause);
+    String rule =
+        source.isFile()
+            ? " must hold certificates in PEM, DER or PKCS#7 form"
+            : " must hold certificates in PEM form";
+    return new IllegalArgumentException(source + rule + ", but " + reason, cause);
   }
 }
