@@ -70,7 +70,7 @@ final class LockedWork<T extends @Nullable Object> {
 
   private void releaseUnlessStarted() {
     if (isClaimed.compareAndSet(false, true)) {
-      var unused = acquired.thenAccept(HeldLock::closeAsync);
+      var unused = acquired.thenCompose(HeldLock::closeAsync);
     }
   }
 
