@@ -47,18 +47,17 @@ public final class SpaceUsage {
       System.err.println("usage: SpaceUsage ENDPOINTS [PREFIX]");
       System.exit(2);
     }
-    try (Etcd etcd = Etcd.builder().endpoints(arguments[0]).build()) {
-      List<String> endpoints = List.of(arguments[0].split(","));
-      report(etcd, endpoints, arguments.length == 2 ? arguments[1] : "", System.out);
+    try (Etcd etcd = Etcd.builder().fromEnvironment().endpoints(arguments[0]).build()) {
+      report(etcd, arguments.length == 2 ? arguments[1] : "", System.out);
     }
   }
 
   /** Prints the largest groups of keys under the prefix, and the database size at each endpoint. */
-  public static void report(Etcd etcd, List<String> endpoints, String prefix, PrintStream out) {
+  public static void report(Etcd etcd, String prefix, PrintStream out) {
     SpaceUsage usage = new SpaceUsage(etcd, prefix, out);
     usage.readKeys();
     usage.printKeys();
-    endpoints.forEach(usage::printDatabase);
+    etcd.connection().endpoints().forEach(each -> usage.printDatabase(each.endpoint()));
   }
 
   private void readKeys() {
@@ -132,10 +131,10 @@ public final class SpaceUsage {
     out.printf(Locale.ROOT, "%,15d %,11d  %s%n", usage.bytes(), usage.keys(), name);
   }
 
-  private void printDatabase(String endpoint) {
+  private void printDatabase(Endpoint endpoint) {
     out.printf("%n%s%n", endpoint);
     try {
-      MemberStatus status = etcd.maintenance().status(Endpoint.parse(endpoint));
+      MemberStatus status = etcd.maintenance().status(endpoint);
       printSize(total.bytes(), "the keys above");
       printSize(
           Math.max(0, status.dbSizeInUse() - total.bytes()),

@@ -127,7 +127,7 @@ class SpaceUsageTest {
 
   private List<String> report(String prefix, PrintStream out) {
     output.reset();
-    SpaceUsage.report(etcd, cluster.endpoints(), prefix, out);
+    SpaceUsage.report(etcd, prefix, out);
     return lines(output.toString(UTF_8));
   }
 
