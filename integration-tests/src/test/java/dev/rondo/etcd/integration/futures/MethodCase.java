@@ -253,7 +253,7 @@ record MethodCase(
             caller -> caller.etcd.cluster().async()),
         on(
             AsyncMaintenanceClient.class,
-            "status alarms disarm defragment hashKv moveLeader snapshot",
+            "status alarms disarm defragment defragmentCluster hashKv moveLeader snapshot",
             caller -> caller.etcd.maintenance().async()),
         on(
             AsyncMaintenanceClient.class,
