@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 record Endpoints(List<Endpoint> list, boolean hasScheme) {
   static final Endpoints NONE = new Endpoints(List.of(), false);
 
+  /** Matches a flag of etcdctl that has been pasted with the endpoints, and holds a secret. */
+  private static final Pattern SECRET_FLAG =
+      Pattern.compile("(--(user|password|auth-jwt-token)=).*");
+
   private static final Pattern BRACKET = Pattern.compile("[\\[\\]]");
 
   /**
@@ -88,7 +92,7 @@ record Endpoints(List<Endpoint> list, boolean hasScheme) {
       throw new IllegalArgumentException(
           "endpoint must be host:port, [IPv6 address]:port or a URL such as https://10.0.0.1:2379,"
               + " but was \""
-              + url
+              + SECRET_FLAG.matcher(url).replaceFirst("$1***")
               + '"');
     }
     return scheme + "://" + url;

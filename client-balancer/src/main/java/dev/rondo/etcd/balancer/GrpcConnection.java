@@ -427,7 +427,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
       return;
     }
     signal();
-    memberConnections.closeAll();
+    memberConnections.all().forEach(Connection::close);
     dnsOutages.close();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
@@ -483,6 +483,7 @@ final class GrpcConnection implements Connection, Calls.Source, ChannelListener 
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
     inFlight.cancelStreams();
+    memberConnections.all().forEach(other -> other.inFlight.cancelStreams());
     try {
       return await(start, timeout, () -> inFlight.isClosed() || inFlight.isIdle());
     } finally {

@@ -51,12 +51,8 @@ final class MemberConnections {
     return shared;
   }
 
-  /** Closes the connections, which fails their calls. */
-  void closeAll() {
-    List<Shared> all;
-    synchronized (this) {
-      all = List.copyOf(open.values());
-    }
-    all.forEach(shared -> shared.connection.close());
+  /** Returns the connections that are in use. */
+  synchronized List<GrpcConnection> all() {
+    return open.values().stream().map(shared -> shared.connection).toList();
   }
 }

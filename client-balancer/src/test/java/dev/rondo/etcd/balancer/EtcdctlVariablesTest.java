@@ -126,6 +126,12 @@ class EtcdctlVariablesTest {
   }
 
   @Test
+  void doesNotShowAFlagWithAPasswordAmongTheEndpoints() {
+    assertRejected(
+        Map.of("ETCDCTL_ENDPOINTS", "localhost:1 --user=root:hunter2"), "ENDPOINTS is", "hunter2");
+  }
+
+  @Test
   void doesNotShowAKeyThatIsGivenInPlaceOfAPath() throws IOException {
     String pem = Files.readString(CERTIFICATES.client().key());
     String certificate = "CERT=" + CERTIFICATES.client().certificate();

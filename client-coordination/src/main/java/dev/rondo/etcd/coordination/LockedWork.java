@@ -85,9 +85,7 @@ final class LockedWork<T extends @Nullable Object> {
     }
     var ended = new CompletableFuture<T>();
     held.key().notifier().setStageEnd(ended);
-    var unused =
-        ended.whenComplete(
-            (value, thrown) -> observed.runInContext(() -> release(held, value, thrown)));
+    var unused = ended.whenComplete((value, thrown) -> workEnded(held, value, thrown));
     try {
       var unusedStage =
           Objects.requireNonNull(
@@ -100,9 +98,17 @@ final class LockedWork<T extends @Nullable Object> {
     }
   }
 
-  private void release(HeldLock held, @Nullable T value, @Nullable Throwable thrown) {
+  private void workEnded(HeldLock held, @Nullable T value, @Nullable Throwable thrown) {
     Throwable own = thrown == null ? null : CompletionExceptions.unwrapped(thrown);
-    Throwable failure = held.isLost() ? lost(held, own) : own;
+    var unused =
+        held.checkIsLost()
+            .thenAccept(
+                isLost ->
+                    observed.runInContext(
+                        () -> release(held, value, isLost ? lost(held, own) : own)));
+  }
+
+  private void release(HeldLock held, @Nullable T value, @Nullable Throwable failure) {
     var unused = held.closeAsync().thenRun(() -> result.end(value, failure));
     if (failure != null) {
       var unusedCheck = result.whenComplete((ignored, seen) -> warnIfMissed(failure, seen));
@@ -122,7 +128,9 @@ final class LockedWork<T extends @Nullable Object> {
 
   @SuppressWarnings("ReferenceEquality") // asks whether the caller got this very exception
   private static void warnIfMissed(Throwable failure, @Nullable Throwable seen) {
-    boolean isStop = failure instanceof CancellationException || FailureLog.isOnlyStop(failure);
+    boolean isStop =
+        (failure instanceof CancellationException && failure.getSuppressed().length == 0)
+            || FailureLog.isOnlyStop(failure);
     if (seen != failure && !isStop) {
       FailureLog.warn(
           log,

@@ -7,11 +7,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.simulation.RecordingObserver;
 import dev.rondo.etcd.simulation.RecordingObserver.RecordedObservation;
 import dev.rondo.etcd.testing.CapturedLog;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -290,6 +293,41 @@ class LockedWorkTest extends TwoProcesses {
   }
 
   @Test
+  void failsIfTheKeyIsDeletedBeforeTheClientCanNoticeIt() {
+    AsyncKvClient other = kv.async();
+
+    CompletableFuture<?> result =
+        lock.withLockAsync(FOREVER, held -> other.delete(KeyRange.prefix("a/")));
+
+    cluster.advance(MOMENT);
+    assertThat(result).isCompletedExceptionally();
+    assertThatThrownBy(result::join).hasMessageContaining("lost before the work ended");
+  }
+
+  @Test
+  void keepsTheResultIfTheClientIsClosedRightAfterTheWork() {
+    CompletableFuture<String> result = running(lock);
+
+    stage.complete("done");
+    connection.close();
+
+    cluster.advance(MOMENT);
+    assertThat(result).isCompletedWithValue("done");
+  }
+
+  @Test
+  void logsACancellationThatCarriesAnotherException() {
+    running(lock).cancel(false);
+    var cancelled = new CancellationException();
+    cancelled.addSuppressed(new IOException("the rollback has failed"));
+
+    stage.completeExceptionally(cancelled);
+
+    cluster.advance(MOMENT);
+    assertThat(log.text()).contains("the rollback has failed");
+  }
+
+  @Test
   void aLossKeepsTheExceptionOfTheWorkAsItsCause() {
     CompletableFuture<String> result = running(lock);
     cutOffFirst();
@@ -342,6 +380,7 @@ class LockedWorkTest extends TwoProcesses {
     stage.completeExceptionally(new IOException("the disk is full"));
     result.cancel(false);
 
+    cluster.advance(MOMENT);
     assertThat(log.text()).contains("has failed after its caller stopped waiting", "disk is full");
   }
 

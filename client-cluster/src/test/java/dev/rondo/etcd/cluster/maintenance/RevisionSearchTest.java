@@ -18,8 +18,22 @@ class RevisionSearchTest {
               ByteBuffer.allocate(40).position(offset).putLong(300).put((byte) '_').array());
 
       assertThat(contains(data, chunkSize, 300)).as("at offset %d", offset).isTrue();
+      assertThat(contains(data, chunkSize, 299)).as("at offset %d", offset).isFalse();
       assertThat(contains(data, chunkSize, 301)).as("at offset %d", offset).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 7, 16, 17, 18, 100})
+  void acceptsACompactionAtOrAfterTheRevision(int chunkSize) {
+    ByteString data =
+        ByteString.copyFromUtf8("scheduledCompactRev")
+            .concat(
+                ByteString.copyFrom(ByteBuffer.allocate(17).putLong(300).put((byte) '_').array()));
+
+    assertThat(contains(data, chunkSize, 299)).isTrue();
+    assertThat(contains(data, chunkSize, 300)).isTrue();
+    assertThat(contains(data, chunkSize, 301)).isFalse();
   }
 
   private static boolean contains(ByteString data, int chunkSize, long revision) {

@@ -8,7 +8,10 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.maintenance.StreamedSnapshot;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
@@ -17,6 +20,11 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import dev.rondo.etcd.testing.run.FullRun;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +68,56 @@ class StreamedSnapshotTest {
 
       assertThatThrownBy(() -> etcd.maintenance().snapshot(endpoint, out))
           .hasMessageContaining("must be discarded");
+    }
+  }
+
+  @Test
+  void aCompactionRightBeforeTheDownloadDoesNotFailTheBackup() {
+    try (EtcdCluster cluster = backend.cluster().start();
+        Etcd writer = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      writer.kv().put("key", "first");
+      ClientInterceptor compacting =
+          new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+              if (method.getFullMethodName().endsWith("/Snapshot")) {
+                // Defragmenting also removes the old revision from the unused pages.
+                Revision later = writer.kv().put("key", "second").header().revision();
+                writer.kv().compact(later, compact -> compact.physical());
+                writer.maintenance().defragment(Endpoint.parse(cluster.member(0).endpoint()));
+              }
+              return next.newCall(method, options);
+            }
+          };
+      GrpcTuning tuning = GrpcTuning.builder().interceptor(compacting).build();
+      try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).grpc(tuning).build()) {
+        Endpoint endpoint = Endpoint.parse(cluster.member(0).endpoint());
+
+        var backup = etcd.maintenance().snapshot(endpoint, OutputStream.nullOutputStream());
+
+        assertThat(backup.mayBeOld()).isFalse();
+      }
+    }
+  }
+
+  @FullRun.Scenarios
+  @Test
+  void aGracefulCloseCancelsADownloadFromAnAdvertisedUrl() {
+    try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.member(0).endpoint()).build()) {
+      fill(etcd.kv(), 4);
+      MemberId other = MemberId.of(cluster.member(1).id());
+      cluster.member(1).proxy().limit(50_000); // the download would take over a minute
+      var started = new CompletableFuture<Boolean>();
+      OutputStream out =
+          onFirstWrite(OutputStream.nullOutputStream(), () -> started.complete(true));
+      var download = etcd.maintenance().async().snapshotOfMember(other, out);
+      assertThat(started).succeedsWithin(PATIENCE);
+
+      assertThat(etcd.close(PATIENCE)).isTrue();
+
+      assertThatThrownBy(download::join).hasMessageContainingAll("closed", "must be discarded");
     }
   }
 
