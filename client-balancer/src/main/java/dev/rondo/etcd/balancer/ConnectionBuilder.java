@@ -137,6 +137,7 @@ public final class ConnectionBuilder<T> {
 
     connectTimeout = dialTimeout.orElse(connectTimeout);
     tls = givenTls.orElse(null);
+    tlsSettingNames = EtcdctlVariables.TLS_NAMES;
     if (srv.isPresent() || listed.isPresent()) {
       discovery = srv.orElse(null);
       givenEndpoints = listed.orElse(Endpoints.NONE);
@@ -301,6 +302,9 @@ public final class ConnectionBuilder<T> {
   /** Sets the TLS settings. The default for {@code https} endpoints is {@link Tls#system}. */
   public ConnectionBuilder<T> tls(@Nullable Tls tls) {
     this.tls = tls;
+    if (tlsSettingNames.equals(EtcdctlVariables.TLS_NAMES)) {
+      tlsSettingNames = TlsSettingNames.OF_THE_BUILDER;
+    }
     return this;
   }
 

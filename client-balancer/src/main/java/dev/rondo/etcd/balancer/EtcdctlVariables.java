@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.balancer.connect.TlsSettingNames;
 import dev.rondo.etcd.balancer.credentials.UserCredentials;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.files.GoSyntax;
@@ -36,6 +37,11 @@ final class EtcdctlVariables {
   private static final String JWT_TOKEN = "ETCDCTL_AUTH_JWT_TOKEN";
   private static final String DIAL_TIMEOUT = "ETCDCTL_DIAL_TIMEOUT";
   private static final String COMMAND_TIMEOUT = "ETCDCTL_COMMAND_TIMEOUT";
+
+  /** How the advice for a failed TLS handshake refers to the variables. */
+  static final TlsSettingNames TLS_NAMES =
+      new TlsSettingNames(
+          CACERT, CERT + " and " + KEY, TlsSettingNames.OF_THE_BUILDER.serverName());
 
   /** What the JVM puts in place of bytes that the locale's encoding cannot decode. */
   private static final char UNDECODABLE = '\uFFFD';
@@ -146,7 +152,8 @@ final class EtcdctlVariables {
       throw new IllegalArgumentException(
           "%s has no password. Set it to user:password, or set %s".formatted(USER, PASSWORD));
     }
-    return naming(USER, () -> UserCredentials.password(name, password.toCharArray()));
+    String origin = colon < 0 ? USER + " and " + PASSWORD : USER;
+    return naming(USER, () -> UserCredentials.password(name, password.toCharArray(), origin));
   }
 
   Optional<Duration> connectTimeout() {

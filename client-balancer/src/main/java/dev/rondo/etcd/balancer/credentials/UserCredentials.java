@@ -28,12 +28,21 @@ public record UserCredentials(
 
   /** Returns credentials with a user name and a password. */
   public static UserCredentials password(String user, char[] password) {
+    return password(user, password, USER);
+  }
+
+  /**
+   * Returns credentials with a user name and a password.
+   *
+   * @param origin where the application has set them, for the message if etcd rejects them
+   */
+  public static UserCredentials password(String user, char[] password, String origin) {
     Account account = Account.of(user, password);
     return login(
         PASSWORD,
         USER,
         LoginRules.FIXED_PASSWORD,
-        calls -> new PasswordAuthenticator(calls, account.copy(), USER));
+        calls -> new PasswordAuthenticator(calls, account.copy(), origin));
   }
 
   /**

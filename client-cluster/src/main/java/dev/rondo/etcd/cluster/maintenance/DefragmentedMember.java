@@ -21,7 +21,7 @@ public record DefragmentedMember(
   public String toString() {
     String before = SizeText.of(sizeBefore);
     return wasSkipped
-        ? "skipped %s at %s".formatted(name, before)
+        ? "skipped %s, which has too little free space in its %s".formatted(name, before)
         : "defragmented %s from %s to %s".formatted(name, before, SizeText.of(sizeAfter));
   }
 }

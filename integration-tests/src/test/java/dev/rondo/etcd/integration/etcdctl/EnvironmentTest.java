@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.etcdctl;
 
 import static dev.rondo.etcd.integration.etcdctl.EnvironmentComparison.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.Tls;
@@ -77,6 +78,23 @@ class EnvironmentTest {
                 "foreign", CERTIFICATES.foreignCa().toString(),
                 "cert", client.certificate().toString(),
                 "key", client.key().toString()));
+  }
+
+  @Test
+  void errorsNameTheVariableToCorrect() {
+    String ca = CERTIFICATES.ca().toString();
+
+    assertCallFails(tls, Map.of(), "CA certificate to ETCDCTL_CACERT");
+    assertCallFails(mutual, Map.of("ETCDCTL_CACERT", ca), "to ETCDCTL_CERT and ETCDCTL_KEY");
+    assertCallFails(guarded, Map.of("ETCDCTL_USER", "root:wrong"), "given to ETCDCTL_USER");
+  }
+
+  private static void assertCallFails(
+      EtcdCluster cluster, Map<String, String> variables, String advice) {
+    try (Etcd etcd =
+        Etcd.builder().endpoints(cluster.endpoints()).fromEnvironment(variables).build()) {
+      assertThatThrownBy(() -> etcd.kv().get(KEY)).hasMessageContaining(advice);
+    }
   }
 
   private static String address(EtcdCluster cluster) {

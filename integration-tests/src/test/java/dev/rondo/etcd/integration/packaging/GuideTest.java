@@ -479,13 +479,16 @@ class GuideTest {
       shown.clear();
 
       Endpoint source = Endpoint.parse(endpoints.get(0));
-      try (OutputStream out =
-          new GZIPOutputStream(Files.newOutputStream(directory.resolve("backup.db.gz")))) {
+      Path file = Files.createTempFile(directory, "backup-", ".db.gz");
+      try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
         StreamedSnapshot streamed = etcd.maintenance().snapshot(source, out);
         show(streamed.size());
+      } catch (IOException | RuntimeException e) {
+        Files.delete(file); // what has been written is not a valid backup
+        throw e;
       }
 
-      try (var in = new GZIPInputStream(Files.newInputStream(directory.resolve("backup.db.gz")))) {
+      try (var in = new GZIPInputStream(Files.newInputStream(file))) {
         assertThat(shown).containsExactly((long) in.readAllBytes().length);
       }
     }
