@@ -279,7 +279,7 @@ class MirrorTest {
   private static long checkpoint(Etcd etcd) {
     return etcd.kv()
         .get(CHECKPOINT)
-        .map(stored -> Long.parseLong(stored.value().utf8().split(" ")[0]))
+        .map(stored -> Long.parseLong(stored.value().utf8().split(" ", -1)[0]))
         .orElse(0L);
   }
 
