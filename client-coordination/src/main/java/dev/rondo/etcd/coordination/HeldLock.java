@@ -86,28 +86,6 @@ public class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Returns whether the lock has been lost by now. Reads the key to be sure, because its watch may
-   * not have reported a deletion yet. If that read fails, the result is what the client knew
-   * before.
-   */
-  CompletableFuture<Boolean> checkIsLost() {
-    if (!isHeld()) {
-      return CompletableFuture.completedFuture(isLost());
-    }
-    return recipes
-        .background()
-        .get(KeyRange.key(key.key()))
-        .handle(
-            (found, failure) -> {
-              boolean isGone = found != null && !key.isIn(found);
-              if (isGone) {
-                keyGone();
-              }
-              return isGone;
-            });
-  }
-
-  /**
    * Returns whether the lock was lost, that is, whether it has ended for any reason other than
    * being closed.
    */

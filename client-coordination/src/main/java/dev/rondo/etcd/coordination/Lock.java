@@ -80,8 +80,9 @@ public final class Lock {
    * @param work is called at most once, on the connection's executor
    * @return a future that completes after the release, with the result or the exception of the
    *     work. If the lock is not acquired, the future fails as described for {@link #acquire}. If
-   *     the lock was lost before the stage completed, the future fails with an {@link
-   *     EtcdException} with code {@code GUARD_FAILED}, whose cause is any exception of the work
+   *     the client notices a loss of the lock before the stage completes, the future fails with an
+   *     {@link EtcdException} with code {@code GUARD_FAILED}, whose cause is any exception of the
+   *     work
    */
   public <T extends @Nullable Object> CompletableFuture<T> withLockAsync(
       Duration wait, Function<? super HeldLock, ? extends CompletionStage<T>> work) {

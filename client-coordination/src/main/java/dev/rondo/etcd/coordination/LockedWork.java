@@ -85,7 +85,9 @@ final class LockedWork<T extends @Nullable Object> {
     }
     var ended = new CompletableFuture<T>();
     held.key().notifier().setStageEnd(ended);
-    var unused = ended.whenComplete((value, thrown) -> workEnded(held, value, thrown));
+    var unused =
+        ended.whenComplete(
+            (value, thrown) -> observed.runInContext(() -> release(held, value, thrown)));
     try {
       var unusedStage =
           Objects.requireNonNull(
@@ -98,17 +100,9 @@ final class LockedWork<T extends @Nullable Object> {
     }
   }
 
-  private void workEnded(HeldLock held, @Nullable T value, @Nullable Throwable thrown) {
+  private void release(HeldLock held, @Nullable T value, @Nullable Throwable thrown) {
     Throwable own = thrown == null ? null : CompletionExceptions.unwrapped(thrown);
-    var unused =
-        held.checkIsLost()
-            .thenAccept(
-                isLost ->
-                    observed.runInContext(
-                        () -> release(held, value, isLost ? lost(held, own) : own)));
-  }
-
-  private void release(HeldLock held, @Nullable T value, @Nullable Throwable failure) {
+    Throwable failure = held.isLost() ? lost(held, own) : own;
     var unused = held.closeAsync().thenRun(() -> result.end(value, failure));
     if (failure != null) {
       var unusedCheck = result.whenComplete((ignored, seen) -> warnIfMissed(failure, seen));

@@ -7,13 +7,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.simulation.RecordingObserver;
 import dev.rondo.etcd.simulation.RecordingObserver.RecordedObservation;
 import dev.rondo.etcd.testing.CapturedLog;
@@ -293,19 +291,7 @@ class LockedWorkTest extends TwoProcesses {
   }
 
   @Test
-  void failsIfTheKeyIsDeletedBeforeTheClientCanNoticeIt() {
-    AsyncKvClient other = kv.async();
-
-    CompletableFuture<?> result =
-        lock.withLockAsync(FOREVER, held -> other.delete(KeyRange.prefix("a/")));
-
-    cluster.advance(MOMENT);
-    assertThat(result).isCompletedExceptionally();
-    assertThatThrownBy(result::join).hasMessageContaining("lost before the work ended");
-  }
-
-  @Test
-  void keepsTheResultIfTheClientIsClosedRightAfterTheWork() {
+  void releasesTheLockAndKeepsTheResultIfTheClientIsClosedRightAfterTheWork() {
     CompletableFuture<String> result = running(lock);
 
     stage.complete("done");
@@ -313,6 +299,7 @@ class LockedWorkTest extends TwoProcesses {
 
     cluster.advance(MOMENT);
     assertThat(result).isCompletedWithValue("done");
+    assertThat(keys()).isZero();
   }
 
   @Test
@@ -380,7 +367,6 @@ class LockedWorkTest extends TwoProcesses {
     stage.completeExceptionally(new IOException("the disk is full"));
     result.cancel(false);
 
-    cluster.advance(MOMENT);
     assertThat(log.text()).contains("has failed after its caller stopped waiting", "disk is full");
   }
 
