@@ -53,10 +53,16 @@ class EtcdPropertiesTest {
           "batching",
           "calls.batching");
 
-  /** These take objects, which no property can describe. */
+  /** These take objects, which no property can describe, or read settings from another source. */
   private static final Set<String> LEFT_TO_THE_CUSTOMIZER =
       Set.of(
-          "listener", "observer", "executor", "grpc", "calls.executor", "follow-members.mapping");
+          "listener",
+          "observer",
+          "executor",
+          "grpc",
+          "calls.executor",
+          "follow-members.mapping",
+          "from-environment");
 
   private static final Set<String> NOT_FOR_APPLICATIONS =
       Set.of(
