@@ -3,6 +3,7 @@ package dev.rondo.etcd.cluster.maintenance;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.DurationText;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -50,5 +51,11 @@ public final class DefragmentOptions {
   public DefragmentOptions listener(Consumer<? super DefragmentEvent> listener) {
     this.listener = requireNonNull(listener, "listener");
     return this;
+  }
+
+  @Override
+  public String toString() {
+    return "DefragmentOptions[minFreeBytes=%s, memberTimeout=%s]"
+        .formatted(minFreeBytes, DurationText.of(memberTimeout));
   }
 }

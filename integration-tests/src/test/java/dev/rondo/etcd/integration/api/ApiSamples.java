@@ -185,6 +185,8 @@ final class ApiSamples implements AutoCloseable {
         etcd.maintenance(),
         etcd.maintenance().async(),
         new Alarm(MemberId.of(1), AlarmType.NOSPACE));
+    // Only the options are wanted.
+    etcd.maintenance().async().defragmentCluster(options -> add(options)).cancel(false);
     add(etcd.auth(), etcd.auth().async(), Permission.read(RANGE));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.kv.Compare;
+import java.io.OutputStream;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -173,6 +174,7 @@ class NullArgumentsTest {
             URI.create("http://127.0.0.1:1"),
             InetSocketAddress.createUnresolved("127.0.0.1", 1),
             ByteBuffer.allocate(1),
+            OutputStream.nullOutputStream(),
             CompletableFuture.completedFuture(true))
         .filter(value -> type.isInstance(value) && type != Iterable.class)
         .map(Object.class::cast)
