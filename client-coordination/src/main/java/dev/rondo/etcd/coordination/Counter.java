@@ -292,9 +292,7 @@ public final class Counter {
         if (!e.code().isTransient()) {
           throw e;
         }
-        CompletableFuture<Void> pause = new CompletableFuture<>();
-        recipes.scheduler().afterOrAtClose(backoff.next(), () -> pause.complete(null));
-        recipes.await(pause, OPERATION);
+        recipes.await(recipes.scheduler().pause(backoff.next()), OPERATION);
       }
     }
   }

@@ -39,10 +39,8 @@ final class ElectionBackoff {
   /**
    * Returns a future that completes after the next delay, or as soon as the connection is closed.
    */
-  CompletableFuture<Void> pause() {
-    CompletableFuture<Void> pause = new CompletableFuture<>();
-    scheduler.afterOrAtClose(backoff.next(), () -> pause.complete(null));
-    return pause;
+  CompletableFuture<Boolean> pause() {
+    return scheduler.pause(backoff.next());
   }
 
   /**

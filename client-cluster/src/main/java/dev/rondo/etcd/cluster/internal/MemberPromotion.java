@@ -107,8 +107,7 @@ public final class MemberPromotion<T> {
     if (!calls.settings().isWaitForReady() || deadline.nanosLeft() < 2 * ELECTION_POLL.toNanos()) {
       throw otherwise;
     }
-    CompletableFuture<Boolean> pause = new CompletableFuture<>();
-    calls.scheduler().afterOrAtClose(ELECTION_POLL, () -> pause.complete(true));
+    var pause = calls.scheduler().pause(ELECTION_POLL);
     return Operations.thenCall(OPERATION, pause, over -> attempt(otherwise));
   }
 

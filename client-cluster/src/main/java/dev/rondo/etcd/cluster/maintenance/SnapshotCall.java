@@ -135,8 +135,7 @@ final class SnapshotCall<T> {
           } else if (status == null || deadline.nanosLeft() <= POLL_INTERVAL.toNanos()) {
             result.end(null, notUpToDate(failure));
           } else {
-            CompletableFuture<Boolean> pause = new CompletableFuture<>();
-            member.scheduler().afterOrAtClose(POLL_INTERVAL, () -> pause.complete(true));
+            var pause = member.scheduler().pause(POLL_INTERVAL);
             step(pause, (over, cancelled) -> awaitLearner(revision, deadline));
           }
         });

@@ -169,9 +169,7 @@ final class Voters implements AutoCloseable {
     if (!isTemporary(failure) || deadline.nanosLeft() <= RETRY_DELAY.toNanos()) {
       throw failure;
     }
-    CompletableFuture<Boolean> pause = new CompletableFuture<>();
-    calls.scheduler().afterOrAtClose(RETRY_DELAY, () -> pause.complete(true));
-    await(pause);
+    await(calls.scheduler().pause(RETRY_DELAY));
   }
 
   private static boolean isTemporary(EtcdException failure) {

@@ -192,6 +192,13 @@ public abstract class Scheduler implements Executor {
     }
   }
 
+  /** Returns a future that completes with true after {@code delay}, or when this is closed. */
+  public final CompletableFuture<Boolean> pause(Duration delay) {
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    afterOrAtClose(delay, () -> over.complete(true));
+    return over;
+  }
+
   private void fireOnce(Timer timer) {
     if (dueAtClose.remove(timer)) {
       timer.fire();
