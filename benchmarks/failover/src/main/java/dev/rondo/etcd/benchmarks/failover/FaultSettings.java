@@ -38,6 +38,7 @@ final class FaultSettings {
       the clients of each library, for each front and size:
         --callers=3 --watchers=6 --holders=6
                                     how many call, watch, and hold a lease and a lock. --per-role=N sets all three
+        --ttl-seconds=5             the TTL of these leases and locks
         --newcomers=0               how many clients of Rondo are built during a fault
         --value-bytes=2000          the sizes of the values
         --writes-per-second=20 --reads-per-second=10
@@ -81,6 +82,7 @@ final class FaultSettings {
   int callers = 3;
   int watchers = 6;
   int holders = 6;
+  Duration ttl = Duration.ofSeconds(5);
   int newcomers;
   List<Integer> sizes = List.of(2_000);
   int changesPerSecond = 4;
@@ -127,6 +129,7 @@ final class FaultSettings {
     requireFor(
         options, "--pause-millis", reads.threads + writes.threads > 0, "--readers or --writers");
     requireFor(options, "--policies", clients.contains(FaultClient.RONDO), "--clients=rondo");
+    requireFor(options, "--ttl-seconds", holders > 0, "holders");
     requireFor(options, "--start-seconds", parts.contains(FaultPart.COST), "--tables=cost");
     requireFor(options, "--idle-seconds", parts.contains(FaultPart.COST), "--tables=cost");
   }
@@ -150,6 +153,7 @@ final class FaultSettings {
         .on("--watchers", option -> watchers = option.count())
         .on("--holders", option -> holders = option.count())
         .on("--per-role", option -> callers = watchers = holders = option.number())
+        .on("--ttl-seconds", option -> ttl = option.seconds())
         .on("--newcomers", option -> newcomers = option.count())
         .on("--value-bytes", option -> sizes = option.numbers())
         .on("--writes-per-second", option -> writes = new CallDemand(0, option.count()))

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * may notice a fault sooner than one that waits.
  */
 final class PartyClients {
-  private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int READS_OF_A_WATCHER = 50; // per second
 
@@ -47,8 +46,8 @@ final class PartyClients {
       firstMembers.addAll(callers.get(i).connect());
     }
     holders = party.process().open(holderCount, party.valueBytes(), access);
-    holders.keep(TTL);
-    holders.hold(TTL);
+    holders.keep(settings.ttl);
+    holders.hold(settings.ttl);
     watchers = party.process().open(watcherCount, party.valueBytes(), access);
     watchers.watch();
     newcomers = party.process().open(0, party.valueBytes(), access);
