@@ -9,10 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The messages that the two troubleshooting pages explain. */
+/** The messages that the troubleshooting page explains. */
 final class TroubleshootingPage {
-  static final ManualPage ERRORS = new ManualPage(Path.of("../docs/guide/troubleshooting.md"));
-  static final ManualPage WARNINGS = new ManualPage(Path.of("../docs/guide/log-warnings.md"));
+  static final ManualPage PAGE = new ManualPage(Path.of("../docs/guide/troubleshooting.md"));
 
   private static final Pattern QUOTE = Pattern.compile("`([^`]+)`");
   private static final Pattern ENTRY = Pattern.compile("^(?:###|-) `([^`]+)`");
@@ -20,19 +19,17 @@ final class TroubleshootingPage {
   private static final String VERDICTS =
       Stream.of(MemberVerdict.values()).map(Enum::name).collect(joining("|"));
 
-  /** Matches "…", and the durations that the pages spell out. */
+  /** Matches "…", and the durations that the page spells out. */
   private static final Pattern VARIABLE = Pattern.compile("…|\\d+ s\\b");
 
-  /** The page of warnings spells out each verdict and alarm, so that a search finds them. */
-  private static final Pattern VERDICT_OR_ALARM =
-      Pattern.compile("\\bis (" + VERDICTS + "):?|the (NOSPACE|CORRUPT) alarm");
+  /** The page spells out each verdict, so that a search finds it. */
+  private static final Pattern VERDICT = Pattern.compile("\\bis (" + VERDICTS + ")");
 
   private TroubleshootingPage() {}
 
   /** Returns what the first column of the tables of errors quotes, except for single names. */
   static List<String> errors() {
-    return ERRORS
-        .text()
+    return PAGE.text()
         .lines()
         .filter(line -> line.startsWith("| `"))
         .flatMap(row -> QUOTE.matcher(row.substring(0, row.indexOf(" | "))).results())
@@ -43,8 +40,7 @@ final class TroubleshootingPage {
 
   /** Returns the log texts with which the headings and list items about warnings begin. */
   static List<String> warnings() {
-    return WARNINGS
-        .text()
+    return PAGE.text()
         .lines()
         .flatMap(line -> ENTRY.matcher(line).results())
         .map(entry -> entry.group(1))
@@ -61,8 +57,8 @@ final class TroubleshootingPage {
     return errors().stream().anyMatch(message -> fixedParts(message).allMatch(text::contains));
   }
 
-  /** Returns a quoted warning with "…" in place of a verdict or an alarm, as the code has it. */
-  static String withoutVerdictOrAlarm(String warning) {
-    return VERDICT_OR_ALARM.matcher(warning).replaceAll("…");
+  /** Returns a quoted warning with "…" in place of a verdict, as the code has it. */
+  static String withoutVerdict(String warning) {
+    return VERDICT.matcher(warning).replaceAll("…");
   }
 }

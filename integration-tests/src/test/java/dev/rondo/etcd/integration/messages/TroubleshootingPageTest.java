@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Advice;
-import dev.rondo.etcd.testing.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Compares the pages with the client's texts. {@link MistakesTest} does so for real errors. */
+/** Compares the page with the client's texts. {@link MistakesTest} does so for real errors. */
 class TroubleshootingPageTest {
   /** Texts of the JDK and the C library, which the other tests of this package provoke. */
   private static final List<String> FOREIGN =
@@ -19,19 +18,15 @@ class TroubleshootingPageTest {
 
   @Test
   void everyErrorOnThePageExists() throws IOException {
-    assertAllExist(TroubleshootingPage.ERRORS, TroubleshootingPage.errors(), sources() + FOREIGN);
+    assertAllExist(TroubleshootingPage.errors());
   }
 
   @Test
   void everyWarningOnThePageExists() throws IOException {
-    List<String> assembled = WarningScanner.findAll().stream().map(LoggedWarning::text).toList();
+    List<String> warnings =
+        TroubleshootingPage.warnings().stream().map(TroubleshootingPage::withoutVerdict).toList();
 
-    assertAllExist(
-        TroubleshootingPage.WARNINGS,
-        TroubleshootingPage.warnings().stream()
-            .map(TroubleshootingPage::withoutVerdictOrAlarm)
-            .toList(),
-        sources() + FOREIGN + assembled);
+    assertAllExist(warnings);
   }
 
   @Test
@@ -42,11 +37,13 @@ class TroubleshootingPageTest {
         .allMatch(code -> TroubleshootingPage.explains(String.valueOf(code.text())));
   }
 
-  private static void assertAllExist(ManualPage page, List<String> messages, String texts) {
+  private static void assertAllExist(List<String> messages) throws IOException {
+    String texts = sources() + FOREIGN;
+
     assertThat(messages)
         .hasSizeGreaterThan(50)
         .filteredOn(message -> !TroubleshootingPage.fixedParts(message).allMatch(texts::contains))
-        .as("messages in %s that the client does not have", page)
+        .as("messages in %s that the client does not have", TroubleshootingPage.PAGE)
         .isEmpty();
   }
 
