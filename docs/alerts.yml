@@ -1,4 +1,4 @@
-# Prometheus rules for programs that use rondo-micrometer. "What to alert on" in production.md explains each alert.
+# Prometheus rules for programs that use rondo-micrometer. "What to alert on" in guide/observability.md explains each alert.
 # The rules need a sample at least once a minute. They work with the defaults of Micrometer's Prometheus registry, which exports
 # times in seconds, and of its OTLP registry, which sends times in milliseconds once a minute.
 groups:

@@ -162,7 +162,8 @@ class AlertRulesTest {
 
   @Test
   void theManualListsExactlyTheseAlertsWithTheirSeverities() {
-    List<MatchResult> rows = find("\\| `(Rondo\\w+)` \\| (\\w+) \\|", read("production.md"));
+    List<MatchResult> rows =
+        find("\\| `(Rondo\\w+)` \\| (\\w+) \\|", read("guide/observability.md"));
 
     assertThat(rows).map(row -> row.group(1)).isEqualTo(alerts());
     assertThat(rows).map(row -> row.group(2)).isEqualTo(firstGroups("severity: (\\w+)", RULES));
