@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
@@ -18,14 +19,16 @@ import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.ManualPage;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.testkit.engine.EngineTestKit;
 import org.mockito.ArgumentCaptor;
 
 /** Tests that operations are values, which a unit test can compare and inspect. */
@@ -131,11 +134,17 @@ class OperationValuesTest {
   }
 
   @Test
-  void theGuideShowsTheTestWithTheMock() throws IOException {
-    String sample =
-        new ManualPage(Path.of("../docs/guide/testing.md")).block("java", "mock(KvClient");
-    Path source = Path.of("src/test/java/dev/rondo/etcd/integration/api/OperationValuesTest.java");
+  void theUnitTestOfTheGuidePasses(@TempDir Path folder) throws Exception {
+    ManualPage page = new ManualPage(Path.of("../docs/guide/testing.md"));
+    page.compile(page.block("java", "class WorkerTest "), "WorkerTest", folder);
 
-    assertThat(Files.readString(source)).containsIgnoringWhitespaces(sample);
+    URL[] classes = {folder.toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
+      EngineTestKit.engine("junit-jupiter")
+          .selectors(selectClass(loader.loadClass("WorkerTest")))
+          .execute()
+          .testEvents()
+          .assertStatistics(tests -> tests.started(2).succeeded(2));
+    }
   }
 }

@@ -40,7 +40,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** Uses the console's page in a real browser. The guide's pictures are those of a long run. */
+/**
+ * Uses the console's page in a real browser. To renew the screenshots in {@code docs/images}, run
+ * this test with {@code -Plong}, and copy them from {@code target/console-pictures}.
+ */
 @Timeout(300)
 @FullRun.BeforeRelease
 class ConsolePageTest {

@@ -12,24 +12,27 @@ import org.junit.jupiter.api.Test;
 
 /** The page shows two tests of this package, as they read in the project of a user. */
 class ContainerPageTest {
-  private static final ManualPage PAGE =
-      new ManualPage(Path.of("../../docs/integrations/testcontainers.md"));
+  private static final ManualPage PAGE = new ManualPage(Path.of("../../docs/guide/testing.md"));
   private static final Pattern OWN_IMPORT =
       Pattern.compile("import dev\\.rondo\\.etcd\\.testcontainers\\.(\\w+);\\R");
 
   @Test
   void theSnippetsMatchTheExampleTests() throws IOException {
-    assertThat(PAGE.blocks("java"))
+    assertThat(snippets())
         .map(snippet -> OWN_IMPORT.matcher(snippet).replaceAll(""))
         .containsExactly(forUsers(OrdersTest.class), forUsers(OrdersFailoverTest.class));
   }
 
   @Test
   void theSnippetsImportTheContainerClassesThatTheyUse() {
-    assertThat(PAGE.blocks("java"))
+    assertThat(snippets())
         .map(snippet -> OWN_IMPORT.matcher(snippet).results().map(name -> name.group(1)).toList())
         .containsExactly(
             List.of("EtcdContainer"), List.of("EtcdContainer", "EtcdContainerCluster"));
+  }
+
+  private static List<String> snippets() {
+    return PAGE.blocks("java").stream().filter(block -> block.contains("@Container")).toList();
   }
 
   private static String forUsers(Class<?> test) throws IOException {
