@@ -103,7 +103,8 @@ class EtcdPropertiesTest {
   @Test
   void eachPropertyHasIdeMetadataAndIsInTheManual() throws IOException {
     String page =
-        Files.readString(Path.of("../../docs/integrations/spring-boot.md"))
+        Files.readString(Path.of("../../docs/settings.md"))
+            + Files.readString(Path.of("../../docs/integrations/spring-boot.md"))
             + Files.readString(Path.of("../../docs/integrations/spring-cloud.md"));
 
     assertThat(metadata()).allMatch(property -> property.has("description"));
