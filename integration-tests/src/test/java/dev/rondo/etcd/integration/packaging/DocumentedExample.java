@@ -30,9 +30,19 @@ record DocumentedExample(String name, String code) {
     return METHOD.matcher(code.lines().findFirst().orElseThrow()).matches();
   }
 
+  /** Returns whether this is a complete source file, which needs a test of its own. */
+  boolean isWholeFile() {
+    return code.startsWith("import ");
+  }
+
   /** Returns whether {@code source} has the same code, however its lines are broken. */
   boolean isPartOf(String source) {
-    return source.replaceAll("\\s", "").contains(code.replaceAll("\\s", ""));
+    return withShow(source).replaceAll("\\s", "").contains(withShow(code).replaceAll("\\s", ""));
+  }
+
+  /** Replaces printing with a method {@code show}, through which a test sees the output. */
+  static String withShow(String code) {
+    return code.replace("System.out.println(", "show(").replace("System.out::println", "this::show");
   }
 
   /** Returns whether the code has the name that an import statement brings in. */

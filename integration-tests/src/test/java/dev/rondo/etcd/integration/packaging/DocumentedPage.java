@@ -97,6 +97,7 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
     List<String> codes = form.matcher(text).results().map(found -> found.group(1)).toList();
     return IntStream.range(0, codes.size())
         .mapToObj(i -> new DocumentedExample(file.getFileName() + " " + (i + 1), codes.get(i)))
+        .filter(example -> !example.isWholeFile())
         .toList();
   }
 
@@ -129,10 +130,9 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
     for (DocumentedPage page : pages) {
       String source =
           ADDRESS
-              .matcher(page.source())
+              .matcher(DocumentedExample.withShow(page.source()))
               .replaceAll(found -> '"' + endpoints.get(Integer.parseInt(found.group(1)) - 1) + '"')
-              .replace("/run/secrets/etcd-password", password.toString())
-              .replace("System.out.println(", "show(");
+              .replace("/run/secrets/etcd-password", password.toString());
       new ManualPage(Path.of(page.name())).compile(source, page.simpleClassName(), folder);
     }
   }

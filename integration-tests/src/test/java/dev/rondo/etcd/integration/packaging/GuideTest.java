@@ -387,15 +387,6 @@ class GuideTest {
   }
 
   @Test
-  void companionProgram() throws IOException {
-    try (CompanionCluster cluster = CompanionCluster.builder().start();
-        InputStream health =
-            URI.create(cluster.endpoints().get(0) + "/health").toURL().openStream()) {
-      assertThat(health).hasContent("{\"health\":\"true\",\"reason\":\"\"}");
-    }
-  }
-
-  @Test
   void console() {
     try (CompanionCluster cluster = CompanionCluster.builder().console(0, "my-token").start();
         CallRecording calls = cluster.recordCalls(); // also without a console
@@ -406,17 +397,6 @@ class GuideTest {
       calls.waiting().forEach(this::show); // member, client, method, start
       assertThat(cluster.events().get(0).type()).isEqualTo(ClusterEventType.STARTED);
     }
-  }
-
-  @Test
-  void drill() {
-    try {
-      etcd.kv().put("orders/20", "paid");
-    } catch (EtcdException e) { // only your application knows that the call has failed
-      show(e.code());
-    }
-
-    assertThat(shown).isEmpty();
   }
 
   @Test

@@ -22,23 +22,22 @@ class PagesTest {
   private static final Path DOCS = ROOT.resolve("docs");
   private static final Pattern LINK = Pattern.compile("(?:]\\(|<img src=\")(?!https?://)([^)\"]+)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
-  private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
   /**
    * The number of Java blocks on each page whose samples a test of its own compiles. {@link
-   * SamplesTest} compiles all blocks of {@code docs/guide} and {@code docs/production.md}.
+   * SamplesTest} compiles the fragments in {@code docs/guide} and {@code docs/production.md}.
    */
   private static final Map<String, Integer> SAMPLES_WITH_OWN_TEST =
       Map.ofEntries(
           entry("README.md", 2),
           entry("docs/coming-from-jetcd.md", 2),
           entry("docs/getting-started.md", 2),
+          entry("docs/guide/testing.md", 3),
           entry("docs/integrations/grpc.md", 1),
           entry("docs/integrations/spring-boot.md", 3),
           entry("docs/integrations/spring-boot-configuration.md", 2),
           entry("docs/integrations/spring-cloud.md", 1),
           entry("docs/integrations/spring-integration.md", 2),
-          entry("docs/integrations/testcontainers.md", 2),
           entry("docs/recipes/configuration.md", 1),
           entry("docs/recipes/elected-job.md", 2),
           entry("docs/recipes/mirror.md", 1),
@@ -49,11 +48,16 @@ class PagesTest {
   @Test
   void noPageHasAJavaSampleThatNoTestCompiles() throws IOException {
     assertThat(pages())
-        .filteredOn(page -> !DocumentedPage.isInManual(page.file()))
         .filteredOn(
-            page -> page.blocks("java").size() != SAMPLES_WITH_OWN_TEST.getOrDefault(name(page), 0))
+            page -> samplesThatNeedATest(page) != SAMPLES_WITH_OWN_TEST.getOrDefault(name(page), 0))
         .as("pages with new or removed samples: test each sample, and update SAMPLES_WITH_OWN_TEST")
         .isEmpty();
+  }
+
+  private static long samplesThatNeedATest(ManualPage page) {
+    return page.blocks("java").stream()
+        .filter(code -> !DocumentedPage.isInManual(page.file()) || code.matches("(?s)import .*class .*"))
+        .count();
   }
 
   private static String name(ManualPage page) {
@@ -74,11 +78,9 @@ class PagesTest {
         Files.writeString(
             folder.resolve("page.md"),
             """
-            <a id="short"></a>
-
             ## The `new` name
 
-            [a](#short) [b](page.md#the-new-name) [c](#missing) [d](missing.md)
+            [a](#the-new-name) [b](page.md#the-new-name) [c](#missing) [d](missing.md)
             <img src="missing.png" alt="e">
             """);
 
@@ -90,13 +92,14 @@ class PagesTest {
   }
 
   @Test
-  void theIndexLeadsToEveryPage() throws IOException {
-    ManualPage index = new ManualPage(DOCS.resolve("README.md"));
+  void theIndexesOfTheManualAndOfTheDesignNotesLeadToEveryPage() throws IOException {
+    List<Path> indexes = List.of(DOCS.resolve("README.md"), DOCS.resolve("decisions/README.md"));
 
     assertThat(pages())
         .map(ManualPage::file)
-        .filteredOn(file -> file.startsWith(DOCS) && !file.equals(index.file()))
-        .isSubsetOf(links(index).map(Link::target).toList());
+        .filteredOn(file -> file.startsWith(DOCS) && !indexes.contains(file))
+        .isSubsetOf(
+            indexes.stream().map(ManualPage::new).flatMap(PagesTest::links).map(Link::target).toList());
   }
 
   private static List<ManualPage> pages() throws IOException {
@@ -104,7 +107,7 @@ class PagesTest {
         Stream<Path> docs = Files.walk(DOCS)) {
       return Stream.concat(
               Stream.concat(top, docs),
-              Stream.of(ROOT.resolve("benchmarks/README.md"), ROOT.resolve("benchmarks/fleet.md")))
+              Stream.of("benchmarks/README.md", "benchmarks/method.md", "examples/etcd-3.4/README.md").map(ROOT::resolve))
           .filter(file -> file.toString().endsWith(".md"))
           .map(ManualPage::new)
           .toList();
@@ -133,16 +136,13 @@ class PagesTest {
           || (hash >= 0 && anchors().noneMatch(address.substring(hash + 1)::equals));
     }
 
-    /** Returns the target's explicit anchors, and the anchors that GitHub gives to its headings. */
+    /** Returns the anchors that GitHub gives to the target's headings. */
     private Stream<String> anchors() {
-      String text = prose(new ManualPage(target()));
-      return Stream.concat(
-          EXPLICIT_ANCHOR.matcher(text).results().map(anchor -> anchor.group(1)),
-          HEADING
-              .matcher(text)
-              .results()
-              .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
-              .map(heading -> heading.replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-')));
+      return HEADING
+          .matcher(prose(new ManualPage(target())))
+          .results()
+          .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+          .map(heading -> heading.replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-'));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.packaging;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReadmeTest {
   private static final ManualPage README = new ManualPage(Path.of("../README.md"));
   private static final ManualPage START = new ManualPage(Path.of("../docs/getting-started.md"));
+  private static final ManualPage PRODUCTION = new ManualPage(Path.of("../docs/production.md"));
   private static final Pattern LOCAL_URL = Pattern.compile("http://127\\.0\\.0\\.1:\\d+");
 
   @ParameterizedTest(name = "getting-started.md, program {index}")
@@ -48,7 +50,7 @@ class ReadmeTest {
   }
 
   @Test
-  void theExampleOfTheReadmeReadsItsGuardedWriteFromTheCache(@TempDir Path folder)
+  void theExampleOfTheReadmeReadsWhatItHasWritten(@TempDir Path folder)
       throws Exception {
     ProgramResult result = runExample(README, folder);
 
@@ -88,12 +90,12 @@ class ReadmeTest {
 
   @Test
   void theDependenciesForMavenHaveTheVersionsOfThisBuild() throws IOException {
-    assertThat(mavenDependencies(START)).isEqualTo(dependencies());
+    assertThat(Stream.of(START, PRODUCTION).flatMap(page -> mavenDependencies(page).stream())).isEqualTo(dependencies());
   }
 
   @Test
   void theDependenciesForGradleHaveTheVersionsOfThisBuild() throws IOException {
-    assertThat(find(START.text(), "(?:implementation|runtimeOnly)\\(\"(.*)\"\\)"))
+    assertThat(find(START.text() + PRODUCTION.text(), "(?:implementation|runtimeOnly)\\(\"(.*)\"\\)"))
         .isEqualTo(dependencies());
   }
 

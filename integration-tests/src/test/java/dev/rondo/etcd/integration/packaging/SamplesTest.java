@@ -44,7 +44,7 @@ class SamplesTest {
 
   /** The pages of the guide that have no Java sample. */
   private static final Set<String> WITHOUT_SAMPLE =
-      Set.of("corrupt-member.md", "log-warnings.md", "process-images.md", "rolling-restart.md");
+      Set.of("process-images.md", "troubleshooting.md");
 
   /** The samples are not run here, so nothing needs to listen at these endpoints. */
   static final List<String> ENDPOINTS =
@@ -73,9 +73,12 @@ class SamplesTest {
   @ParameterizedTest
   @MethodSource("guidePages")
   void theFirstSampleOfAGuidePageIsPartOfATest(ManualPage page) throws IOException {
-    List<String> samples = page.blocks("java");
-    assertThat(samples).as("the samples of %s", page).isNotEmpty();
-    DocumentedExample first = new DocumentedExample(page + " 1", samples.get(0));
+    DocumentedExample first =
+        page.blocks("java").stream()
+            .map(code -> new DocumentedExample(page.toString(), code))
+            .filter(example -> !example.isWholeFile())
+            .findFirst()
+            .orElseThrow(() -> new AssertionError(page + " has no sample"));
     List<String> sources = new ArrayList<>();
     for (Class<?> test : GUIDE_TESTS) {
       sources.add(Files.readString(sourceOf(test)));
@@ -125,7 +128,9 @@ class SamplesTest {
   @ParameterizedTest
   @MethodSource(PAGES)
   void everyExampleThatExamplesTestSkipsIsRunElsewhere(DocumentedPage page) throws IOException {
-    DocumentedPage uncovered = page.only(each -> each.needsOwnSetup() || each.isMethod());
+    DocumentedPage uncovered =
+        page.only(each -> each.needsOwnSetup() || each.isMethod())
+            .only(each -> !ProductionPageTest.runs(each));
     for (Path path : RUN_ELSEWHERE) {
       String source = Files.readString(path);
       uncovered = uncovered.only(example -> !example.isPartOf(source));

@@ -74,6 +74,14 @@ public final class Chromium implements AutoCloseable {
     await("document.readyState === 'complete' && location.href === new URL(`" + url + "`).href");
   }
 
+  /** Runs an action that leads to another page, such as a click, and waits until that has loaded. */
+  public void navigateBy(Runnable action) {
+    pipe.forgetEvents();
+    action.run();
+    Polling.await(
+        "the next page", PATIENCE, () -> pipe.events("Page.loadEventFired").findAny().isPresent());
+  }
+
   /** Sets the size of the screen, and its colour scheme: "light" or "dark". */
   public void screen(int width, int height, String scheme) {
     pipe.send(
@@ -100,6 +108,14 @@ public final class Chromium implements AutoCloseable {
   public void await(String condition) {
     var afterDrawing = "new Promise(requestAnimationFrame).then(() => " + condition + ")";
     Polling.await(condition, PATIENCE, () -> evaluate(afterDrawing).equals("true"));
+  }
+
+  /** Types into the element that has the focus. */
+  public void type(String text) {
+    for (var key : text.split("(?<=.)(?=.)", -1)) {
+      pipe.send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", key, "text", key));
+      pipe.send("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key));
+    }
   }
 
   public void pressTab() {
