@@ -640,7 +640,8 @@ public final class ConnectionBuilder<T> {
    *
    * <p>The client waits longer in some situations, for example if the member is far away, if a
    * large message is in transit, or if no other member responds either. Time in which your process
-   * does not run is not counted. For details, see "The liveness check" in the manual.
+   * does not run is not counted. For details, see "The liveness check" in the manual ({@code
+   * docs/guide/when-a-member-fails.md}).
    *
    * <p>With shorter times, the client disconnects a frozen member sooner, but it also disconnects a
    * healthy member whose CPU or network stalls for that long. If your network loses so many packets

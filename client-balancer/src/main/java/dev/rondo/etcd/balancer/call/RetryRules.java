@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /**
  * Decides whether a failed attempt may be retried, and with which backoff. {@code
- * docs/guide/calls-and-retries.md} shows these rules as a table.
+ * docs/guide/calls-and-retries.md} summarizes these rules.
  */
 final class RetryRules {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(25);
