@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when a call to etcd fails. {@link #code} tells why the call failed, and {@link #outcome}
  * tells whether a write may have been applied despite the failure. If the write may have been
- * applied, the exception is an {@link OutcomeUnknownException}.
+ * applied, the exception is an {@link OutcomeUnknownException}. Bulk operations such as {@code
+ * putAll} differ: they can succeed in part, and throw a {@code BulkException}.
  *
  * <pre>{@code
  * try {
