@@ -146,7 +146,8 @@ class OneAddressFailoverTest {
             CompletableFuture<?> read = KvClient.over(connection).async().get("key");
 
             faulty.cluster.loop().runUntil(read::isDone, ofSeconds(2));
-            // kubernetes.md: by chance, all six connections of a start may reach the faulty member
+            // decisions/one-address.md, DNS names and L4 load balancers: by chance, all six
+            // connections of a start may reach the faulty member
             if (front == Addressing.CONNECTIONS && process.link(follower).connections() >= 6) {
               process.front().offer(List.of(faulty.cluster.leader()));
               faulty.cluster.loop().runUntil(read::isDone, ofSeconds(4));

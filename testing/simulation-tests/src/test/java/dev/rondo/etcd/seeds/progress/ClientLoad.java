@@ -10,7 +10,10 @@ import java.time.Duration;
  * @param leases how many it keeps for the whole run, if any
  */
 public record ClientLoad(Duration roundTrip, long bytesPerSecond, int valueBytes, int leases) {
-  /** liveness.md: only requests of more than 16 kB get time to arrive. */
+  /**
+   * when-a-member-fails.md, A member hangs during a large write: only requests of more than 16 kB
+   * get extra time.
+   */
   boolean hasLargeValues() {
     return valueBytes > 16_384;
   }

@@ -32,7 +32,7 @@ public record ClientTraits(
 
   /**
    * Returns whether a stream may wait for reads that check the history of a watch. See
-   * decisions/watch.md.
+   * decisions/watch.md, Compactions.
    */
   boolean checksHistory() {
     return cluster.version().startsWith("3.4.")

@@ -19,63 +19,66 @@ final class ManualTimes {
   /** ARCHITECTURE.md, How the client detects a faulty member: the client measures time in ticks. */
   private static final long TICK = 50;
 
-  /** liveness.md: steps 1 and 2, after which reads leave a silent member. */
+  /** when-a-member-fails.md, The liveness check: steps 1 and 2, after which reads fail over. */
   private static final long SUSPICION = 100 + 100 + TICK;
 
-  /** liveness.md: the timeout of a probe. */
+  /** when-a-member-fails.md, The liveness check: the timeout of a probe. */
   static final long PROBE = 500;
 
-  /** liveness.md: steps 1 and 3, after which all calls leave a silent member. */
+  /** when-a-member-fails.md, The liveness check: steps 1 and 3, up to the disconnect. */
   private static final long DISCONNECT = 100 + PROBE + TICK;
 
-  /** liveness.md, Writes that have already been sent: they wait for TCP's retransmissions. */
+  /** when-a-member-fails.md, The liveness check: how long a sent plain write keeps waiting. */
   private static final long RETRANSMISSIONS = 100 + 1_600 + TICK;
 
-  /** liveness.md: how many round trips the wait for retransmissions grows by. */
+  /** when-a-member-fails.md, The liveness check: the round trips that are added to that wait. */
   private static final int RETRANSMISSION_ROUND_TRIPS = 8;
 
   /** when-a-member-fails.md, Watches and caches: the longest pause between two heartbeats. */
   private static final long HEARTBEAT = 1_100 + TICK;
 
-  /**
-   * when-a-member-fails.md, A member lags behind: a request is late, and two rounds of probes
-   * follow.
-   */
+  /** when-a-member-fails.md, Failover times: reads fail over from a lagging follower. */
   private static final long OVERTAKEN = 250 + TICK;
 
   /**
-   * when-a-member-fails.md, When watches fail over more slowly: a watch that cannot resume stays
-   * for this long.
+   * when-a-member-fails.md, When watches fail over more slowly: a watch that is catching up, or
+   * that another member would reject, stays for this long.
    */
   private static final long CANNOT_RESUME = 10_000;
 
-  /** endpoints.md, Connections: the longest pause between two attempts to connect. */
+  /** endpoints.md, Reconnecting: the longest backoff between two attempts to connect. */
   static final long RECONNECT = 500;
 
-  /** backup-and-restore.md, A new cluster ID: the connections in a row that must report it. */
+  /** decisions/restore.md, With a new cluster ID: the connections in a row that must report it. */
   static final int ID_CHECKS_AT_PROXY = 10;
 
   /** when-a-member-fails.md, Authentication during a failure: a login leaves a silent member. */
   private static final long SILENT_LOGIN = 4_000;
 
-  /** authentication.md: the shortest and the longest pause after a timeout. */
+  /**
+   * authentication.md, Authenticating with a password: the shortest and the longest backoff after a
+   * timeout.
+   */
   private static final long FIRST_LOGIN_PAUSE = 500;
 
   private static final long LAST_LOGIN_PAUSE = 8_000;
 
-  /** authentication.md: a refused token is tried again in its first second. */
+  /**
+   * authentication.md, Authenticating with a password: a rejected token is tried again in its first
+   * second.
+   */
   private static final long YOUNG_TOKEN = 1_000;
 
   /** calls-and-retries.md, Backoff and retry budget: the longest backoff. */
   private static final long BACKOFF = 250;
 
-  /** calls-and-retries.md, Backoff and retry budget: a stuck read moves to another member. */
+  /** when-a-member-fails.md, When reads fail over more slowly: a stuck read fails over. */
   private static final long STUCK_READ = 1_000 + TICK;
 
   /** when-a-member-fails.md, etcd's timeout of 7 s: for a request that it has lost. */
   private static final long ETCD_TIMEOUT = 7_000;
 
-  /** decisions/writes.md: a write is overdue, and then two probes are answered. */
+  /** decisions/writes.md, Lost writes: a write is overdue, and then two probes are answered. */
   private static final long LOST_WRITE = 1_000 + 600 + TICK;
 
   /** ARCHITECTURE.md, A watch event: the longest pause before a stream is opened again. */
@@ -87,7 +90,10 @@ final class ManualTimes {
   /** leases.md, Renewal: a third of the time to live, with the spread. */
   static final double RENEWAL_DUE = 1.0 / 3;
 
-  /** leases.md, Renewal: a response is late. That is a third of a time to live of up to 6 s. */
+  /**
+   * decisions/simulation.md, Progress during a fault: an overdue renewal fails over. That is a
+   * third of a TTL of up to 6 s.
+   */
   private static final long LATE_RENEWAL = 2_000;
 
   /**
@@ -102,16 +108,28 @@ final class ManualTimes {
    */
   private static final int OTHER_LEASES = 3;
 
-  /** decisions/writes.md: a write searches the history of a slot that was taken from it. */
+  /**
+   * decisions/writes.md, Rules for slots: a write searches the history of a slot that was taken
+   * from it. The number of requests is the simulation's own allowance.
+   */
   private static final int LOST_SLOT_REQUESTS = 10;
 
-  /** endpoints.md, Connections: a probe and an attempt to connect time out, alone. */
+  /**
+   * when-a-member-fails.md, The liveness check: a probe times out while no other member is
+   * connected. endpoints.md, Connect timeout: an attempt to connect then times out too.
+   */
   private static final long ONE_ADDRESS = 3_000 + 3_000 + REOPEN;
 
-  /** liveness.md: the steps take up to five round trips, and the retry more. */
+  /**
+   * decisions/failover.md, Extra time is always limited: probing and failing over take five round
+   * trips, and the retry more.
+   */
   private static final int ROUND_TRIPS = 5 + REQUESTS;
 
-  /** liveness.md: the most time that large requests get to arrive. */
+  /**
+   * when-a-member-fails.md, A member hangs during a large write: the most extra time that large
+   * requests get.
+   */
   private static final long MAX_UPLOAD = 60_000;
 
   /** The simulation: that time once the client knows the line, which its writer never fills. */
@@ -207,7 +225,8 @@ final class ManualTimes {
 
   /**
    * Returns what large requests add, which may be on their way to a member that has failed.
-   * liveness.md: a read waits a second for them, and nothing does after an election.
+   * when-a-member-fails.md, A member hangs during a large write: a read waits a second for them,
+   * and nothing does after an election.
    *
    * @param knewLine whether the member of a fault had answered one of them before
    */
@@ -255,8 +274,8 @@ final class ManualTimes {
 
   /**
    * Returns what an election adds for a write that began just after it, at a follower that may
-   * still forward to the old leader. decisions/writes.md: such a write does not count as lost,
-   * because the leader has not changed meanwhile.
+   * still forward to the old leader. decisions/writes.md, Lost writes: such a write does not count
+   * as lost, because the leader has not changed meanwhile.
    */
   long ofEarlierElection(Promise promise, LoggedFault fault, long since) {
     boolean isJustBefore =
@@ -272,9 +291,9 @@ final class ManualTimes {
   }
 
   /**
-   * Returns what several faults add beyond their sum. calls-and-retries.md, Backoff and retry
-   * budget: a read that has moved once moves again only when it is stuck, and each move doubles
-   * that time.
+   * Returns what several faults add beyond their sum. when-a-member-fails.md, When reads fail over
+   * more slowly: a read that has failed over once waits until it is stuck, and each failover
+   * doubles that time.
    */
   static long ofRepeatedMoves(Promise promise, List<LoggedFault> met) {
     long moves = met.stream().filter(ManualTimes::mayCauseMoves).count();
