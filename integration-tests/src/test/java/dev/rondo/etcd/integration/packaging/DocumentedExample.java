@@ -42,7 +42,8 @@ record DocumentedExample(String name, String code) {
 
   /** Replaces printing with a method {@code show}, through which a test sees the output. */
   static String withShow(String code) {
-    return code.replace("System.out.println(", "show(").replace("System.out::println", "this::show");
+    return code.replace("System.out.println(", "show(")
+        .replace("System.out::println", "this::show");
   }
 
   /** Returns whether the code has the name that an import statement brings in. */

@@ -56,7 +56,9 @@ class PagesTest {
 
   private static long samplesThatNeedATest(ManualPage page) {
     return page.blocks("java").stream()
-        .filter(code -> !DocumentedPage.isInManual(page.file()) || code.matches("(?s)import .*class .*"))
+        .filter(
+            code ->
+                !DocumentedPage.isInManual(page.file()) || code.matches("(?s)import .*class .*"))
         .count();
   }
 
@@ -99,7 +101,11 @@ class PagesTest {
         .map(ManualPage::file)
         .filteredOn(file -> file.startsWith(DOCS) && !indexes.contains(file))
         .isSubsetOf(
-            indexes.stream().map(ManualPage::new).flatMap(PagesTest::links).map(Link::target).toList());
+            indexes.stream()
+                .map(ManualPage::new)
+                .flatMap(PagesTest::links)
+                .map(Link::target)
+                .toList());
   }
 
   private static List<ManualPage> pages() throws IOException {
@@ -107,7 +113,9 @@ class PagesTest {
         Stream<Path> docs = Files.walk(DOCS)) {
       return Stream.concat(
               Stream.concat(top, docs),
-              Stream.of("benchmarks/README.md", "benchmarks/method.md", "examples/etcd-3.4/README.md").map(ROOT::resolve))
+              Stream.of(
+                      "benchmarks/README.md", "benchmarks/method.md", "examples/etcd-3.4/README.md")
+                  .map(ROOT::resolve))
           .filter(file -> file.toString().endsWith(".md"))
           .map(ManualPage::new)
           .toList();

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.packaging;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,12 +88,18 @@ class ProductionPageTest {
         .environment()
         .putAll(
             Map.of(
-                "ETCDCTL_ENDPOINTS", String.join(",", guarded.cluster.endpoints()),
-                "ETCDCTL_CACERT", certificates.ca().toString(),
-                "ETCDCTL_USER", Guarded.ROOT + ":" + Guarded.ROOT_PASSWORD,
-                "ETCDCTL_COMMAND_TIMEOUT", "30s",
-                "ETCDCTL_DIAL_TIMEOUT", "30s",
-                "PASSWORD_FILE", password.toString()));
+                "ETCDCTL_ENDPOINTS",
+                String.join(",", guarded.cluster.endpoints()),
+                "ETCDCTL_CACERT",
+                certificates.ca().toString(),
+                "ETCDCTL_USER",
+                Guarded.ROOT + ":" + Guarded.ROOT_PASSWORD,
+                "ETCDCTL_COMMAND_TIMEOUT",
+                "30s",
+                "ETCDCTL_DIAL_TIMEOUT",
+                "30s",
+                "PASSWORD_FILE",
+                password.toString()));
     ProgramResult result = ProgramResult.of(shell, Duration.ofMinutes(1));
     assertThat(result.code()).as(result.output()).isZero();
   }
@@ -144,14 +150,16 @@ class ProductionPageTest {
       throws Exception {
     String sample =
         PAGE.block("java", host)
-            .replaceFirst("Etcd.builder\\(\\)\\s+.endpoints\\(.*\\)", "addresses.apply(Etcd.builder())")
+            .replaceFirst(
+                "Etcd.builder\\(\\)\\s+.endpoints\\(.*\\)", "addresses.apply(Etcd.builder())")
             .replace("/run/secrets/etcd-ca.pem", certificates.ca().toString())
             .replace("/run/secrets/etcd-password", password.toString());
     assertThat(sample).doesNotContain("://");
     String name = "BuilderFor_" + host.replaceAll("\\W", "");
     PAGE.compile(CLASS.formatted(PAGE.block("java", "import "), name, sample), name, folder);
 
-    Path classFile = folder.resolve(getClass().getPackageName().replace('.', '/') + "/" + name + ".class");
+    Path classFile =
+        folder.resolve(getClass().getPackageName().replace('.', '/') + "/" + name + ".class");
     Class<?> type = MethodHandles.lookup().defineClass(Files.readAllBytes(classFile));
     return (Etcd) type.getDeclaredMethod("connect", UnaryOperator.class).invoke(null, addresses);
   }

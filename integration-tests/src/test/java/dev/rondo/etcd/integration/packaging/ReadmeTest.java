@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.packaging;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,8 +50,7 @@ class ReadmeTest {
   }
 
   @Test
-  void theExampleOfTheReadmeReadsWhatItHasWritten(@TempDir Path folder)
-      throws Exception {
+  void theExampleOfTheReadmeReadsWhatItHasWritten(@TempDir Path folder) throws Exception {
     ProgramResult result = runExample(README, folder);
 
     assertThat(result.output().lines()).as("the output of %s", README).containsExactly("paid");
@@ -90,12 +89,14 @@ class ReadmeTest {
 
   @Test
   void theDependenciesForMavenHaveTheVersionsOfThisBuild() throws IOException {
-    assertThat(Stream.of(START, PRODUCTION).flatMap(page -> mavenDependencies(page).stream())).isEqualTo(dependencies());
+    assertThat(Stream.of(START, PRODUCTION).flatMap(page -> mavenDependencies(page).stream()))
+        .isEqualTo(dependencies());
   }
 
   @Test
   void theDependenciesForGradleHaveTheVersionsOfThisBuild() throws IOException {
-    assertThat(find(START.text() + PRODUCTION.text(), "(?:implementation|runtimeOnly)\\(\"(.*)\"\\)"))
+    assertThat(
+            find(START.text() + PRODUCTION.text(), "(?:implementation|runtimeOnly)\\(\"(.*)\"\\)"))
         .isEqualTo(dependencies());
   }
 

@@ -1,19 +1,19 @@
 package dev.rondo.etcd.integration.packaging;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.browser.Chromium;
 import dev.rondo.etcd.testing.program.OutsideProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
-import dev.rondo.etcd.testing.browser.Chromium;
+import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the site that {@code site/build} has built. Screenshots go to {@code target/site-pictures}. */
+/**
+ * Tests the site that {@code site/build} has built. Screenshots go to {@code target/site-pictures}.
+ */
 @CiOnly
 @Timeout(300)
 class SiteTest {

@@ -74,7 +74,9 @@ public final class Chromium implements AutoCloseable {
     await("document.readyState === 'complete' && location.href === new URL(`" + url + "`).href");
   }
 
-  /** Runs an action that leads to another page, such as a click, and waits until that has loaded. */
+  /**
+   * Runs an action that leads to another page, such as a click, and waits until that has loaded.
+   */
   public void navigateBy(Runnable action) {
     pipe.forgetEvents();
     action.run();
