@@ -1,28 +1,21 @@
-# The manual as a web site. site/build builds it, and repository.py brings in the pages.
+# The manual as a web site. site/build builds it with Zensical, from the pages that stage.py has copied.
 site_name: Rondo
 site_description: The Java client for etcd that stays up when members fail
-docs_dir: assets
+docs_dir: target/pages
 site_dir: target/html
-hooks: [repository.py]
 extra_css: [rondo.css]
 
 strict: true
-validation:
-  omitted_files: warn
-  absolute_links: warn
-  unrecognized_links: warn
-  anchors: warn
 
 theme:
-  name: material
   font: false # or each visitor would load fonts from another site
   icon:
-    logo: material/rotate-right
+    logo: lucide/refresh-cw
   favicon: favicon.svg
   features: [navigation.sections, navigation.footer, content.code.copy, search.highlight]
   palette:
-    - {media: "(prefers-color-scheme: light)", scheme: default, primary: indigo}
-    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: indigo}
+    - {media: "(prefers-color-scheme: light)", scheme: default}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate}
 
 plugins:
   - search:
@@ -38,24 +31,12 @@ markdown_extensions:
       custom_fences:
         - {name: mermaid, class: mermaid, format: !!python/name:pymdownx.superfences.fence_code_format ""}
 
-# These pages can be reached by links only.
-not_in_nav: |
-  /ARCHITECTURE.md
-  /CONTRIBUTING.md
-  /RELEASING.md
-  /SECURITY.md
-  /docs/decisions/
-  /examples/
-  /javadoc/
-  /source/
-
 nav:
   - Start:
       - Overview: README.md
       - docs/getting-started.md
       - Common questions: docs/README.md
       - docs/guarantees.md
-      - Javadoc: javadoc/index.html
   - Read and write:
       - docs/guide/keys.md
       - docs/guide/calls-and-retries.md
@@ -112,3 +93,4 @@ nav:
       - benchmarks/README.md
       - benchmarks/method.md
       - CHANGELOG.md
+  - Javadoc: javadoc/index.html

@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
+import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
@@ -128,6 +129,42 @@ class GuideTest {
     }
 
     assertThat(kv.get("orders/17")).isPresent();
+  }
+
+  @Test
+  void anExceptionTellsWhetherAWriteWasApplied() {
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build();
+      try (client) {
+        putAndTell(client);
+        cluster.members().get(0).pause();
+        putAndTell(client.with(call -> call.timeout(Duration.ofSeconds(1))));
+      }
+      putAndTell(client);
+    }
+
+    assertThat(shown)
+        .containsExactly(
+            "applied",
+            "perhaps applied, and etcd may still apply it later",
+            "not applied: CLIENT_CLOSED");
+  }
+
+  private void putAndTell(Etcd etcd) {
+    try {
+      etcd.kv().put("orders/17", "paid");
+      show("applied");
+    } catch (ResultLostException e) { // only for exactly-once writes
+      show("applied at revision " + e.revision().value() + "; do not repeat it");
+    } catch (OutcomeUnknownException e) {
+      if (e.mayStillBeApplied()) {
+        show("perhaps applied, and etcd may still apply it later");
+      } else {
+        show("perhaps applied; read the key to find out");
+      }
+    } catch (EtcdException e) {
+      show("not applied: " + e.code());
+    }
   }
 
   @Test

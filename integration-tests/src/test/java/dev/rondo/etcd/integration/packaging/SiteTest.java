@@ -1,5 +1,7 @@
 package dev.rondo.etcd.integration.packaging;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Command;
@@ -11,11 +13,8 @@ import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SiteTest {
   private static final Path BUILT = Path.of("../site/target").toAbsolutePath().normalize();
   private static final Path PICTURES = Path.of("target/site-pictures");
-  private static final String FIRST_RESULT = ".md-search-result__link";
+
+  /** The search dialog is in a shadow tree. */
+  private static final String SEARCH =
+      "[...document.body.children].find(node => node.shadowRoot)?.shadowRoot";
 
   @BeforeEach
   void requireTheSite() {
@@ -49,19 +51,18 @@ class SiteTest {
       browser.open(server.url());
       assertFitsTheScreen(browser, device + "-home");
 
-      click(browser, isPhone ? ".md-header__button[for=__search]" : ".md-search__input");
-      browser.await("document.activeElement.matches('.md-search__input')");
+      click(browser, isPhone ? "[data-md-component=search-toggle]" : ".md-search__button");
+      browser.await(SEARCH + "?.activeElement?.matches('input')");
       browser.type("leader election");
-      browser.await(element(FIRST_RESULT) + "?.href.endsWith('h=leader+election')");
-      awaitClickable(browser, FIRST_RESULT);
+      browser.await(SEARCH + ".querySelector('[role=option]')?.search === '?h=leader+election'");
+      browser.await(SEARCH + ".getAnimations().length === 0");
       browser.screenshot(PICTURES.resolve(device + "-search.png"));
-      follow(browser, FIRST_RESULT, "/docs/guide/leader-election/");
+      browser.navigateBy(browser::pressEnter); // opens the first result
+      assertThat(browser.evaluate("location.pathname")).endsWith("/docs/guide/leader-election/");
       assertFitsTheScreen(browser, device + "-page");
 
       if (isPhone) {
-        click(browser, ".md-header__button[for=__drawer]");
-        click(browser, ".md-nav__item--active > .md-nav > .md-nav__title"); // back to all sections
-        click(browser, ".md-nav__link[for=__nav_1]");
+        click(browser, "[data-md-component=drawer]");
       }
       String javadoc = ".md-nav__link[href$=\"javadoc/index.html\"]";
       awaitClickable(browser, javadoc);
@@ -78,34 +79,26 @@ class SiteTest {
     }
   }
 
-  @Test
-  void theBuildFailsAndNamesEachPageWithABrokenLinkOrWithoutAPlaceInTheNavigation(
-      @TempDir Path copy) throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "docs/guide/unlisted.md, # A page that is missing from the navigation",
+    "docs/guide/keys.md, [a missing page](missing.md)",
+    "docs/guide/tls.md, [a missing section](keys.md#missing)",
+    "docs/decisions/keys.md, [a missing source file](../../Missing.java)"
+  })
+  void aMistakeFailsTheBuildAndThePageIsNamed(String page, String mistake, @TempDir Path copy)
+      throws Exception {
     OutsideProgram.GIT.require();
-    Command.run(List.of("../.ci/copy-sources", copy.toString()));
-    Path javadoc = Files.createDirectories(copy.resolve("site/target/javadoc"));
-    Files.createFile(javadoc.resolve("index.html"));
-    Files.writeString(copy.resolve("docs/guide/unlisted.md"), "# Unlisted\n");
-    append(copy.resolve("docs/guide/keys.md"), "[a page](missing.md)");
-    append(copy.resolve("docs/guide/tls.md"), "[a section](keys.md#missing)");
-    append(copy.resolve("docs/guide/caches.md"), "[a source file](../../Missing.java)");
+    Command.run("../.ci/copy-sources", copy.toString());
+    Files.createSymbolicLink(
+        Files.createDirectory(copy.resolve("site/target")).resolve("venv"), BUILT.resolve("venv"));
+    Files.writeString(copy.resolve(page), "\n" + mistake + "\n", CREATE, APPEND);
 
-    var mkdocs = new ProcessBuilder(BUILT.resolve("venv/bin/mkdocs").toString(), "build");
-    var result =
-        ProgramResult.of(mkdocs.directory(copy.resolve("site").toFile()), Duration.ofMinutes(4));
+    var build = new ProcessBuilder(copy.resolve("site/build").toString());
+    ProgramResult result = ProgramResult.of(build, Duration.ofMinutes(4));
 
     assertThat(result.code()).as(result.output()).isNotZero();
-    assertThat(result.output())
-        .contains(
-            "docs/guide/unlisted.md",
-            "'docs/guide/keys.md' contains a link 'missing.md'",
-            "'docs/guide/tls.md' contains a link 'keys.md#missing'",
-            "'docs/guide/caches.md' contains a link '../../Missing.java'",
-            "4 warnings in strict mode");
-  }
-
-  private static void append(Path page, String paragraph) throws IOException {
-    Files.writeString(page, "\n" + paragraph + "\n", StandardOpenOption.APPEND);
+    assertThat(result.output()).contains(page);
   }
 
   private static void assertFitsTheScreen(Chromium browser, String picture) throws IOException {
