@@ -138,16 +138,14 @@ class GuideTest {
       try (client) {
         putAndTell(client);
         cluster.members().get(0).pause();
-        putAndTell(client.with(call -> call.timeout(Duration.ofSeconds(1))));
+        putAndTell(client);
       }
       putAndTell(client);
     }
 
     assertThat(shown)
         .containsExactly(
-            "applied",
-            "perhaps applied, and etcd may still apply it later",
-            "not applied: CLIENT_CLOSED");
+            "applied", "perhaps applied, and etcd may still apply it later", "not applied: CLOSED");
   }
 
   private void putAndTell(Etcd etcd) {
