@@ -5,7 +5,7 @@ package dev.rondo.etcd.lease;
  * LeaseHandle#status}.
  */
 public enum LeaseState {
-  /** The last renewal was confirmed, and more than a third of the TTL remains. */
+  /** More than a third of the TTL remains, even if a renewal has failed. */
   ACTIVE,
   /**
    * Less than a third of the TTL remains, because a renewal has not been confirmed in time. The
